@@ -1,5 +1,6 @@
 /**
- * Runs a model of the kit on a library, inside a user's test and in its process.
+ * Tests a library, such as an implementation of the log, inside a user's own test. A model generates random
+ * sequences of operations, and says which result each must have.
  *
  * Shape   each run is the case `properties/<model>` with the next seed, so steps are generated and shrunk as
  *         in `ktck run`.
@@ -97,7 +98,6 @@ export async function checkModel<Model extends keyof ModelSteps, Kind extends st
   if (lines.length > 0) console.warn(`The model ${model} passed, but never performed:${lines.join('')}`);
 }
 
-/** Throws a TypeError for unknown or invalid options of `checkModel`. */
 function requireValid(options: ModelOptions): void {
   const { seed = 0, runs = 1, steps } = options;
   const unknown = unknownOption('checkModel', options, ['seed', 'runs', 'steps']);
@@ -194,7 +194,8 @@ async function perform(
     requirements[id].level === 'MUST' && isEnforced(requirements[id], claims);
   const scenarios: Scenario[] = [];
   let cause: Error | undefined;
-  // As an ending of the case, an exception of the library is shrunk like a wrong answer.
+  // An exception of the library ends the case as a failure, so that its steps are shrunk as after a wrong
+  // answer.
   const call: LibrarySubject['call'] = async (operation, args) =>
     await subject.call(operation, args).catch((error: Error) => {
       cause = error;

@@ -52,7 +52,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
   ],
   'Debugging:': ['seed', 'keep-data', 'hold'],
 };
-/** A shorter list is easier to read without headings. */
+/** A command with fewer flags than this gets no headings in its help. */
 const fewestGrouped = 8;
 
 /** Gives a command what all commands share: readable defaults in the help, repeated flags, and headings. */

@@ -6,8 +6,7 @@ import type { Command } from 'commander';
 import { asTyped, commandsAsTyped } from '../conformance/driver/as-typed.ts';
 import { guidesFolder, tutorialFile } from './tool.ts';
 
-/** The short help of `ktck`. */
-const ofKtck = (): string => `Usage: ${asTyped('ktck <command> [options]')}
+const mainHelp = (): string => `Usage: ${asTyped('ktck <command> [options]')}
 
 Test a Kafka broker, proxy, client or library against the specification.
 
@@ -28,8 +27,7 @@ The guides are in ${guidesFolder()}
 Fuzzing, CI and file tools: ${asTyped('ktck --help --all')}
 `;
 
-/** The short help of `ktck run`. */
-const ofRun = (): string => `Usage: ${asTyped('ktck run [options] [subject]')}
+const runHelp = (): string => `Usage: ${asTyped('ktck run [options] [subject]')}
 
 Test a broker, proxy, client or library against the specification, and write a report.
 
@@ -62,13 +60,11 @@ The exit code is 1 if a MUST is violated, and 2 if the run is undecided.
 All subjects, options and exit codes: ${asTyped('ktck run --help --all')}
 `;
 
-/** Gives `ktck` and `ktck run` their short help. */
 export function shortenHelp(root: Command): void {
-  replaceHelp(root, ofKtck);
-  for (const command of root.commands) if (command.name() === 'run') replaceHelp(command, ofRun);
+  replaceHelp(root, mainHelp);
+  for (const command of root.commands) if (command.name() === 'run') replaceHelp(command, runHelp);
 }
 
-/** Replaces the whole help of a command by this text. */
 function replaceHelp(command: Command, text: () => string): void {
   command.helpInformation = () => commandsAsTyped(text());
   // Commander prints the text of `addHelpText` on this event.

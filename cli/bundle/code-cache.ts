@@ -13,7 +13,6 @@ import { Script } from 'node:vm';
 import zlib from 'node:zlib';
 import { isPrivate } from './cache-folder.ts';
 
-/** The source of a script. */
 export interface Source {
   readonly path: string;
   readonly text: string;
@@ -21,7 +20,6 @@ export interface Source {
   readonly digest: string;
 }
 
-/** A script with its cache. */
 export interface CachedScript {
   readonly script: Script;
   /** Whether V8 has taken the bytecode from the cache. */
@@ -35,6 +33,7 @@ interface Cache {
   readonly data: Buffer;
 }
 
+/** The byte offsets of the three parts of a cache file. */
 const [checksumAt, sizeAt, dataAt] = [0, 4, 8];
 /** The cache is replaced when the bytecode has grown by this factor, so it is written only a few times. */
 const leastGrowth = 1.1;

@@ -24,7 +24,10 @@ type Bundle = (
   withDefaultGrowth(action: () => void): void;
 };
 
-/** By then a node has served requests, and V8 has not yet discarded the bytecode of its start. */
+/**
+ * When the bytecode is saved. By then a reference broker has served requests, and V8 has not yet discarded
+ * the bytecode of its start.
+ */
 const saveAfterMs = 5_000;
 
 try {
@@ -57,7 +60,8 @@ const { start, withDefaultGrowth } = (script.runInThisContext() as Bundle)(
 function saveOnce(): void {
   clearTimeout(timer);
   process.off('exit', saveOnce);
-  // A mutant runs its own copy of the node, so its bytecode would not help the next one.
+  // A mutant (the reference with a deliberate bug) runs its own copy of the broker's code, so its bytecode
+  // would not help the next process.
   if (!process.argv.includes('--mutant')) withDefaultGrowth(save);
 }
 process.on('exit', saveOnce);

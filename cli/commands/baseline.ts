@@ -55,7 +55,6 @@ A row without cases stands for a whole requirement or API in all tests. Write su
 const reportHint =
   '(the report is the folder in the last line of a run, such as .ktck/file-ktck.subject.yaml)';
 
-/** Defines `ktck baseline` and its subcommands. */
 export function baselineCommand(): Command {
   const command = new Command('baseline').description('keep a list of known failures');
   const file = ['--baseline <file>', 'file with the known failures', defaultBaseline] as const;
@@ -97,6 +96,7 @@ async function change(paths: readonly string[], flags: BaselineFlags, reason?: s
   const ids = new Set(
     [...(await outlineSuite()), ...caseIndex.libraries, ...caseIndex.clients].map(({ id }) => id),
   );
+  // Besides the listed cases, there are cases that a run creates or that the user adds.
   const exists = (id: string): boolean =>
     ids.has(id) || id === restartTest || id.startsWith('soak/') || isOwnCase(id) || isDirectoryCase(id);
   const after = {
@@ -160,9 +160,9 @@ function printChanges(before: Baseline, after: Baseline, path: string): void {
   ];
   for (const line of lines) process.stdout.write(`${harmless(line)}\n`);
 
-  const wereWhole = new Set(wholeRowsOf(before).map(rowName));
+  const coveredAllBefore = new Set(wholeRowsOf(before).map(rowName));
   const unguarded = wholeRowsOf(after)
-    .filter((row) => !wereWhole.has(rowName(row)))
+    .filter((row) => !coveredAllBefore.has(rowName(row)))
     .map(
       (row) =>
         `${rowName(row)} comes and goes, so its row covers all tests. No run now stops for this problem: ${titleOf(idOfRow(row))}.\n`,
@@ -177,7 +177,6 @@ function isPartial({ summary: { leftOut }, footer }: Report): boolean {
   return leftOut ? leftOut.cases.length + leftOut.partly.length > 0 : footer.stoppedEarly !== undefined;
 }
 
-/** Prints the rows of a baseline. */
 function show({ failures }: Baseline): void {
   for (const row of failures) process.stdout.write(`${linesOfRow(row).map(harmless).join('\n')}\n`);
   if (failures.length === 0) process.stdout.write('No known failures.\n');

@@ -48,7 +48,6 @@ Examples:
   ktck check copy-of-data --format sarif --out findings.sarif
   ktck check copy-of-data --strict        exit code 1 for notes too`;
 
-/** Defines `ktck check`. */
 export function checkCommand(): Command {
   return new Command('check')
     .description('check a data directory of any Kafka broker, without writing to it')

@@ -86,7 +86,6 @@ Exit codes:
   69   a subject cannot be reached or started
   130  interrupted`;
 
-/** Defines `ktck compare`. */
 export const compareCommand = (): Command =>
   addSelection(new Command('compare'))
     .description('send the same random requests to two brokers, and show where the responses differ')
@@ -133,10 +132,8 @@ export const compareCommand = (): Command =>
     .addHelpText('after', commandsAsTyped(examples))
     .action(compareAction);
 
-/** Prints a line to standard error. */
 const progress = (line: string): void => void process.stderr.write(`${line}\n`);
 
-/** Performs `ktck compare`. */
 async function compareAction(first: string, second: string | undefined, flags: CompareFlags): Promise<void> {
   const { accepted, scenario, seed = 1 + (Date.now() % 1_000_000) } = flags;
   const acceptedRows = new Set(
@@ -275,8 +272,8 @@ function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }:
 function selectedApiSets({ model: names = [], ...flags }: CompareFlags): ApiSet[] {
   const select = [...flags.select, ...names.map((name) => `properties/${name}`)];
   const selectable = apiSets.map((apiSet) => {
-    const ofModel = models.find(({ name }) => name === apiSet.name)?.checks ?? [];
-    const checks = [...ofModel, ...Object.keys(apiSet.apis).flatMap(requirementsNamed)];
+    const checksOfModel = models.find(({ name }) => name === apiSet.name)?.checks ?? [];
+    const checks = [...checksOfModel, ...Object.keys(apiSet.apis).flatMap(requirementsNamed)];
     return { ...drawnCase(requests), id: `properties/${apiSet.name}`, checks, apiSet };
   });
   return selectCases(selectable, selectionOf({ ...flags, select })).map(({ apiSet }) => apiSet);

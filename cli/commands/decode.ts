@@ -49,7 +49,6 @@ Examples:
 
 The JSON is what decode --json prints.`;
 
-/** Defines `ktck decode`, which shows bytes as fields. */
 export function decodeCommand(): Command {
   return codecCommand('decode', 'show bytes as fields', 'hexadecimal or base64')
     .option('--json', 'print JSON instead of a field tree')
@@ -65,7 +64,6 @@ export function decodeCommand(): Command {
     });
 }
 
-/** Defines `ktck encode`, which turns fields into bytes. */
 export function encodeCommand(): Command {
   return codecCommand('encode', 'turn JSON into bytes', 'JSON')
     .addHelpText('after', commandsAsTyped(encodeExamples))
@@ -133,8 +131,8 @@ function inputText({ file }: CodecFlags): string {
 function inputBytes(text: string | undefined, flags: CodecFlags): Uint8Array {
   if (text === undefined && flags.file !== undefined && flags.form === undefined) {
     const bytes = readBytes(flags.file, 'The file');
-    // No message begins with the characters of digits: as bytes they are an API key, offset or type that does
-    // not exist.
+    // A file with only hexadecimal digits is text. Read as bytes, it would begin with an API key, an offset
+    // or a type that does not exist.
     if (bytes.length < 8 || !/^[0-9a-f\s]+$/i.test(Buffer.from(bytes).toString('latin1'))) return bytes;
     throw new CommandError(
       exitCodes.badData,

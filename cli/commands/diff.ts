@@ -22,7 +22,6 @@ Exit codes:
   64   wrong usage
   65   unreadable input`;
 
-/** Defines `ktck diff`. */
 export const diffCommand = (): Command =>
   new Command('diff')
     .description('compare two reports')

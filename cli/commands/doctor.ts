@@ -62,7 +62,6 @@ Exit codes:
   2    a response of the adapter is malformed
   69   the subject cannot be reached or started`;
 
-/** Defines `ktck doctor`. */
 export const doctorCommand = (): Command =>
   addSubject(new Command('doctor').description('check how a subject is connected, and say what to do next'))
     .addHelpText('after', commandsAsTyped(examples))
@@ -112,9 +111,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   }
 }
 
-/** Prints a line to standard output. */
 const tell = (line: string): void => void process.stdout.write(`${line}\n`);
-/** Prints a labelled line. */
 const row = (name: string, text: string): void => tell(`  ${name.padEnd(12)}${text}`);
 
 /** Sends one request for each operation that needs no other before it, and checks the form of the answers. */
@@ -151,12 +148,12 @@ async function examineClient(address: string): Promise<void> {
   row('features', `${named!.join(', ') || 'none'}${others!.length > 0 ? `; not ${others!.join(', ')}` : ''}`);
   const unknown = [...subject.features].filter((name) => !named!.some((known) => known === name));
   if (unknown.length > 0) row('unknown', `ktck has no feature ${unknown.join(', ')}`);
-  const [runs, results] = [applicable, clientCases].map(
+  const [runs, total] = [applicable, clientCases].map(
     (cases) => cases.flatMap((each) => axesOf(each, [])).length,
   );
   row(
     'cases',
-    `a run has ${results} tests: ${runs} need nothing that the adapter lacks, and ${results! - runs!} are skipped`,
+    `a run has ${total} tests: ${runs} need nothing that the adapter lacks, and ${total! - runs!} are skipped`,
   );
   row('', 'more are skipped where the library refuses a setting, or does not use a feature of Kafka');
   const adapter = subject.newProcess();
@@ -246,8 +243,8 @@ function resultsIn(folder: string): readonly CaseResult[] {
 }
 
 /**
- * Prints how many cases can run, and what to add for more. The subject of the session does not know its
- * topology.
+ * Prints how many cases can run, and what to add for more. It takes the capabilities from `opened`, the
+ * subject as its adapter returned it, because the subject of the session does not know its topology.
  */
 async function describeCases(opened: Subject, session: Session, { claims, isSingle }: Stated): Promise<void> {
   const capabilities = new Set(opened.capabilities);

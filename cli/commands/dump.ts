@@ -33,7 +33,6 @@ Examples:
   ktck dump remote/kafka-tiered-storage --no-records
   ktck dump segment.log --topic __transaction_state`;
 
-/** Defines `ktck dump`. */
 export function dumpCommand(): Command {
   return new Command('dump')
     .description('show what is in a file of a data directory, or in all of its files')
@@ -119,8 +118,8 @@ function guarded<Result>(path: string, act: () => Result): Result {
   try {
     return act();
   } catch (error) {
-    const isTheirs = error instanceof Error && (error.name === 'Unreadable' || 'code' in error);
-    if (!isTheirs) throw error;
+    const isInputError = error instanceof Error && (error.name === 'Unreadable' || 'code' in error);
+    if (!isInputError) throw error;
     throw new CommandError(exitCodes.badData, `${path} cannot be read: ${error.message}`);
   }
 }

@@ -41,7 +41,6 @@ Examples:
 
 Exit codes: 0 no difference, 1 a difference, 2 nothing was compared, 64 wrong usage, 69 Java, Maven or a release is missing, 70 a bug in ktck.`;
 
-/** Defines `ktck exchange`. */
 export function exchangeCommand(): Command {
   return new Command('exchange')
     .description('let each product open directories that another has written')
@@ -55,7 +54,6 @@ export function exchangeCommand(): Command {
     .action(exchangeAction);
 }
 
-/** Performs `ktck exchange`. */
 async function exchangeAction(flags: ExchangeFlags): Promise<void> {
   requireTemporarySpace();
   const progress = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -105,13 +103,11 @@ function list(text: string): string[] {
   return words;
 }
 
-/** Parses the value of `--stop`. */
 function stopOf(text: string): Stop {
   if (text === 'clean' || text === 'kill') return text;
   throw new CommandError(exitCodes.usage, `--stop is clean or kill, not "${text}".`);
 }
 
-/** Parses the value of `--only`. */
 function onlyOf(text: string): 'partitions' | 'whole' {
   if (text === 'partitions' || text === 'whole') return text;
   throw new CommandError(exitCodes.usage, `--only is partitions or whole, not "${text}".`);

@@ -42,7 +42,7 @@ import { withOwnCases } from '../io/cases-flag.ts';
 import { apiNamed, requirementsNamed, simplestCases } from '../run/named-requirements.ts';
 import { isClone, packageFolder } from '../tool.ts';
 
-/** Cases for libraries and clients have `operations`. */
+/** A case to explain. Only cases for libraries and clients have `operations`. */
 type Explained = CaseOutline & { readonly operations?: readonly string[] };
 
 const aboutRestart =
@@ -62,7 +62,6 @@ Examples:
   ktck explain FAULT-9
   ktck explain ktck.subject.yaml`;
 
-/** Defines `ktck explain`. */
 export function explainCommand(): Command {
   return withOwnCases(new Command('explain'))
     .description('show an entry of a report, or explain a requirement, case, API, setting or term')
@@ -75,7 +74,6 @@ export function explainCommand(): Command {
     .action(explainAction);
 }
 
-/** Performs `ktck explain`. */
 async function explainAction(id: string, { report }: { report?: string }): Promise<void> {
   const isEntry = /^\d+$/.test(id);
   if (report !== undefined && !isEntry)
@@ -96,19 +94,19 @@ export async function explanationOf(id: string): Promise<string> {
   if (id === restartTest) return `${id}\n\n${wrap(aboutRestart)}\n`;
   if (isLibraryOperation(id)) return operationLines(id).join('\n');
 
-  const ofBrokers = await outlineSuite();
-  const suite: readonly Explained[] = [...ofBrokers, ...caseIndex.clients, ...caseIndex.libraries];
+  const brokerCases = await outlineSuite();
+  const suite: readonly Explained[] = [...brokerCases, ...caseIndex.clients, ...caseIndex.libraries];
   const definition = suite.find((each) => each.id === id.split('[')[0]);
   if (definition) return explainCase(definition);
   if (Object.hasOwn(requirements, id.toUpperCase()))
     return explainRequirement(id.toUpperCase() as RequirementId, suite);
   const api = apiNamed(id);
-  const ofWord = [...wordLines(id, ofBrokers), ...featureLines(id), ...settingLines(id)].join('\n');
-  if (api) return [explainApi(api, ofBrokers), ofWord].filter(Boolean).join('\n');
+  const wordText = [...wordLines(id, brokerCases), ...featureLines(id), ...settingLines(id)].join('\n');
+  if (api) return [explainApi(api, brokerCases), wordText].filter(Boolean).join('\n');
   // A folder such as `log` does not hide the word.
-  if (existsSync(id) && (ofWord === '' || statSync(id).isFile()))
+  if (existsSync(id) && (wordText === '' || statSync(id).isFile()))
     return await (await import('../subjects/explain-file.ts')).explainFile(id);
-  if (ofWord !== '') return ofWord;
+  if (wordText !== '') return wordText;
   const names = [
     ...apis.map(({ name }) => name),
     ...knownWords(),
@@ -123,7 +121,6 @@ export async function explanationOf(id: string): Promise<string> {
   );
 }
 
-/** Explains a requirement with its cases, code and mutants. */
 function explainRequirement(id: RequirementId, suite: readonly Explained[]): string {
   const requirement: Requirement = requirements[id];
   const { level, profile, harm, trigger, title, text, why, applies, source, observed, ambiguity, status } =
@@ -171,8 +168,8 @@ const shownCases = 10;
  */
 function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseOutline[]): string {
   const all = requirementsNamed(name);
-  const ofProtocol = all.filter((id) => requirements[id].profile === 'protocol');
-  const cases = simplestCases(suite, ofProtocol.length > 0 ? ofProtocol : all);
+  const protocolIds = all.filter((id) => requirements[id].profile === 'protocol');
+  const cases = simplestCases(suite, protocolIds.length > 0 ? protocolIds : all);
   const ranges = Object.entries(releases).map(
     ([release, range]) =>
       `Apache Kafka ${release}: ${'removed' in range ? 'none' : `v${range.min} to v${range.maxStable}`}`,
@@ -187,7 +184,7 @@ function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseOutline
     ...section('The lowest version with which common clients can use a feature', featuresOfApi(name)),
     ...section('Clients send to Apache Kafka', sent),
     ...[`${name}Request`, `${name}Response`].flatMap(messageLines),
-    ...[...Map.groupBy([...new Set([...ofProtocol, ...all])], (id) => requirements[id].profile)].flatMap(
+    ...[...Map.groupBy([...new Set([...protocolIds, ...all])], (id) => requirements[id].profile)].flatMap(
       ([profile, ids]) =>
         section(
           `Requirements of the profile ${profile}`,
@@ -229,7 +226,6 @@ function fieldLines(field: FieldSchema, indent: string): string[] {
   ];
 }
 
-/** Explains a case with its requirements. */
 function explainCase(definition: Explained): string {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]) => `${name}: ${axisText(axis)}`);
   const needs = Object.entries(definition.minEvidence ?? {}).map(([counter, need]) => `${counter} ≥ ${need}`);
@@ -269,7 +265,6 @@ function commandOf({ id, operations, mayCrash }: Explained): string {
   return asTyped(`ktck repro ${id} ${isForLibrary ? 'builtin:library' : "'client:COMMAND'"}`);
 }
 
-/** Formats settings as `key=value`. */
 const settingsOf = (config: CaseOutline['config'] = {}): string[] =>
   Object.entries(config).map(([key, value]) => `${key}=${value}`);
 

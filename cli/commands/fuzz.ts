@@ -57,7 +57,6 @@ Examples:
 
 Exit codes are those of \`ktck run\`; 2 also if no selected case can run.`;
 
-/** Defines `ktck fuzz`. */
 export const fuzzCommand = (): Command =>
   addDebugFlags(addClaims(addSelection(addBrokerFlags(addSubject(new Command('fuzz'))))))
     .description('send random requests, with new seeds until the time is up, and check the responses')
@@ -88,7 +87,6 @@ async function subjectToFuzz(named: string | undefined, flags: FuzzFlags): Promi
   return { ...choice.described?.file.claims, address, adapter };
 }
 
-/** Performs `ktck fuzz`. */
 async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
   const { budget = 60_000, seed = 1 + (Date.now() % 1_000_000_000), out, allowRemote, baseline } = flags;
   const isClient = isClientAddress(named);

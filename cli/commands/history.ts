@@ -42,7 +42,6 @@ Exit codes:
   65   unreadable input
   70   a bug in ktck`;
 
-/** Defines `ktck history` and its subcommand `check`. */
 export function historyCommand(): Command {
   const check = new Command('check')
     .description('look for lost, duplicated, changed and reordered records')
@@ -67,6 +66,7 @@ async function checkAction(path: string, { json }: { json?: boolean }): Promise<
   });
 }
 
+/** Matches the first line of a history that was written as one JSON array. */
 const beginsArray = /^\s*\[\s*($|[{\]])/;
 
 /** Reads a history line by line, and returns its verdict. */
@@ -75,21 +75,21 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
   const refuse = (why: string): CommandError => new CommandError(exitCodes.badData, `${name} ${why}.`);
   const validators = validatorsOfOperations();
   const checker = new HistoryChecker();
-  let withSeparators = 0;
+  let lineNumber = 0;
   try {
     for await (const line of textLines(path === '-' ? process.stdin : createReadStream(path), name)) {
-      withSeparators++;
+      lineNumber++;
       if (line.trim() === '') continue;
-      const cutShort = checker.endIfFull(withSeparators);
+      const cutShort = checker.endIfFull(lineNumber);
       if (cutShort) return cutShort;
       if (beginsArray.test(line))
         throw refuse(
-          `has a JSON array on line ${withSeparators}: write one object on each line, as jq -c '.[]' does`,
+          `has a JSON array on line ${lineNumber}: write one object on each line, as jq -c '.[]' does`,
         );
       const operation = operationIn(line, validators, (why) =>
-        refuse(`has no valid operation on line ${withSeparators}: ${why}`),
+        refuse(`has no valid operation on line ${lineNumber}: ${why}`),
       );
-      checker.take(operation, withSeparators);
+      checker.take(operation, lineNumber);
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;

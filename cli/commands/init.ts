@@ -147,7 +147,6 @@ Examples:
   ktck doctor 'stdio:go run adapter.go'
   ktck init --client kafkajs`;
 
-/** Defines `ktck init`. */
 export const initCommand = (): Command =>
   new Command('init')
     .description('write a subject file and a start script, or an adapter for a library or a client')

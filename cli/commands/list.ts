@@ -1,7 +1,7 @@
 /**
  * `ktck list [cases|library|client|requirements|features|mutants|failures]`: lists the cases that a selection
  * would run on a broker, a library or a client; the requirements, features or mutants; or the entries of a
- * report.
+ * report, which are its failures grouped by cause.
  */
 import { Argument, Command } from 'commander';
 import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
@@ -30,7 +30,6 @@ Each line of a case: level, id, requirements, and in brackets what it needs. ×N
 Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with \`ktck run builtin:mutant/ID --select CASE\`.
 Each line of a failure: the number of its entry for explain, repro and verify, its harm, requirement and title, and how many tests show it.`;
 
-/** Defines `ktck list`. */
 export function listCommand(): Command {
   const what = new Argument(
     '[what]',
@@ -78,7 +77,6 @@ async function listFailures({ json, report, select, skip, req, level = [] }: Lis
   );
 }
 
-/** Prints the selected cases for brokers. */
 async function listCases(flags: ListFlags): Promise<void> {
   const cases = selectCases(await outlineSuite(), selectionOf(flags));
   const rows = cases.map((definition) => ({
@@ -135,7 +133,6 @@ async function selectedRequirements({ select, skip, req, level }: SelectionFlags
   return ids.filter((id) => checked.has(id));
 }
 
-/** Prints the selected requirements. */
 async function listRequirements({ json, ...flags }: ListFlags): Promise<void> {
   const rows = (await selectedRequirements(flags)).map((id) => {
     const { level, profile, title, applies } = requirements[id];
@@ -162,7 +159,6 @@ async function listFeatures({ json, ...flags }: ListFlags): Promise<void> {
   for (const { id, summary } of rows) process.stdout.write(`${id.padEnd(18)} ${summary}\n`);
 }
 
-/** Prints the mutants of the selected requirements. */
 async function listMutants({ json, ...flags }: ListFlags): Promise<void> {
   const selected = new Set<string>(await selectedRequirements(flags));
   const { loadMutants } = await import('../../adapters/reference/mutant-adapter.ts');

@@ -40,7 +40,6 @@ interface MergeFlags {
   readonly format: FormatTarget[];
 }
 
-/** Defines `ktck merge`. */
 export const mergeCommand = (): Command =>
   new Command('merge')
     .description('merge the reports of all shards of a run, or convert the report of a whole run')

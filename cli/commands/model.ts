@@ -70,7 +70,6 @@ Exit codes:
   64   wrong usage
   70   a bug in ktck`;
 
-/** Defines `ktck model`. */
 export function modelCommand(): Command {
   return new Command('model')
     .description('search all states of the replication rules for lost records')
@@ -96,24 +95,25 @@ const upTo =
 
 const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
 
-/** Performs `ktck model`. */
 function modelAction(wanted: string | undefined, flags: ModelFlags): void {
   const hasKraftFlags = flags.changes !== undefined || flags.crashes !== undefined;
   const name = wanted ?? (hasKraftFlags || Object.keys(flags).length === 0 ? 'reference' : 'kip-320');
   if (!names.includes(name))
     throw new CommandError(exitCodes.usage, `There is no variant "${name}", only ${names.join(', ')}.`);
 
-  const ofKraft = durabilityVariants[name];
-  if (ofKraft && (flags.logSize !== undefined || flags.epochs !== undefined))
+  const kraftVariant = durabilityVariants[name];
+  if (kraftVariant && (flags.logSize !== undefined || flags.epochs !== undefined))
     throw new CommandError(
       exitCodes.usage,
       `${name} takes --records and --changes, not --log-size or --epochs.`,
     );
-  if (!ofKraft && hasKraftFlags)
+  if (!kraftVariant && hasKraftFlags)
     throw new CommandError(exitCodes.usage, `${name} takes --epochs, not --changes or --crashes.`);
 
-  print(`${name}: ${(ofKraft ?? historical[name]!).title}`, '');
-  process.exitCode = ofKraft ? searchKraft(ofKraft, flags) : searchHistorical(historical[name]!, flags);
+  print(`${name}: ${(kraftVariant ?? historical[name]!).title}`, '');
+  process.exitCode = kraftVariant
+    ? searchKraft(kraftVariant, flags)
+    : searchHistorical(historical[name]!, flags);
 }
 
 /** Searches within each set of bounds until a check fails, and returns the exit code. */

@@ -46,7 +46,6 @@ interface RecheckFlags {
   readonly format: FormatTarget[];
 }
 
-/** Defines `ktck recheck`. */
 export const recheckCommand = (): Command =>
   withOwnCases(new Command('recheck'))
     .description('re-evaluate the cases of a report from its evidence, without the subject')
@@ -56,7 +55,6 @@ export const recheckCommand = (): Command =>
     .addHelpText('after', commandsAsTyped(examples))
     .action(recheckAction);
 
-/** Performs `ktck recheck`. */
 async function recheckAction(path: string, { out, format }: RecheckFlags): Promise<void> {
   const { header, cases, summary } = readReport(path);
   if (resolve(path) === resolve(out))
@@ -71,7 +69,7 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
     stored.set(evidencePath(sha256), bytes);
     return { path: evidencePath(sha256), sha256 };
   };
-  const left = new Map<string, string>();
+  const whyNotRechecked = new Map<string, string>();
   const results: CaseResult[] = [];
   for (const result of cases) {
     const again = await recheck(
@@ -80,7 +78,8 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
       { store },
       referenceFor(header.subject.address),
     );
-    if (typeof again === 'string') left.set(caseName(result.caseId, result.axes), again);
+    // A string is the reason why the test cannot be checked again.
+    if (typeof again === 'string') whyNotRechecked.set(caseName(result.caseId, result.axes), again);
     const judged = typeof again === 'string' ? notRechecked(result, again) : again;
     results.push({ ...judged, verdictBefore: result.verdict });
   }
@@ -99,6 +98,6 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
   );
   writeTargets(format, outcome.report);
   const screen = resultScreen(format);
-  screen.write(`${recheckText(results, left)}${endingText(outcome, screen)}`);
+  screen.write(`${recheckText(results, whyNotRechecked)}${endingText(outcome, screen)}`);
   process.exitCode = outcome.exitCode;
 }

@@ -37,7 +37,6 @@ Examples:
   ktck record reference-process lost-records --diagram
   ktck record 'apache-kafka@3.9.2?mode=zk' killed-controller --diagram`;
 
-/** Defines `ktck record`. */
 export function recordCommand(): Command {
   return new Command('record')
     .description('record the requests between the nodes of a cluster in a scenario')
@@ -54,7 +53,6 @@ interface RecordFlags {
   readonly diagram: boolean;
 }
 
-/** Performs `ktck record`. */
 async function recordAction(address: string, name: string, { out, diagram }: RecordFlags): Promise<void> {
   const progress = (line: string): void => void process.stderr.write(`${line}\n`);
   await withSubject({ address, progress }, async (subject, release) => {

@@ -88,7 +88,6 @@ const EXIT_CODES: Readonly<Record<RefusalKind, number>> = {
 
 const TEMPORARY = 'Note: the data is deleted at the end. --data <dir> keeps it.\n';
 
-/** Defines `ktck reference`. */
 export function referenceCommand(): Command {
   return new Command('reference')
     .description('run the reference broker')
@@ -168,7 +167,7 @@ async function withFile(path: string, asked: AskedFlags, command: Command): Prom
       exitCodes.usage,
       'The directory is new, and all nodes of a cluster need one cluster id: add --cluster-id with 22 characters of base64url.',
     );
-  // To the node, 0 means the port in its listeners.
+  // `--port 0` asks for a free port, but the node would take 0 to mean the port in its `listeners`.
   const isBroker = flags.combined || !flags.controller?.some(({ id }) => id === flags.nodeId);
   const takesFreePort = isBroker && flags.port === 0 && command.getOptionValueSource('port') === 'cli';
   return takesFreePort ? { ...flags, port: await freePort('127.0.0.1') } : flags;
@@ -205,7 +204,6 @@ async function referenceAction(file: string | undefined, asked: AskedFlags, comm
   }
 }
 
-/** Checks the flags, and runs the nodes until they end. */
 async function runAsAsked(flags: ReferenceFlags): Promise<void> {
   const complaint = usageError(flags);
   if (complaint !== undefined) throw new CommandError(exitCodes.usage, complaint);

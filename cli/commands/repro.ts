@@ -67,7 +67,6 @@ interface ReproFlags extends BrokerFlags, SubjectFlags, DebugFlags, ClaimFlags {
   cluster?: string;
 }
 
-/** Defines `ktck repro`. */
 export function reproCommand(): Command {
   return addDebugFlags(addClaims(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('repro'))))))
     .description('run one case and show what it sent, received and checked')
@@ -100,7 +99,6 @@ function subjectOf(
   return describedRequest(address ?? (isNamed ? undefined : usual), flags);
 }
 
-/** Performs `ktck repro`. */
 async function reproAction(
   word: string,
   address: string | undefined,
@@ -180,8 +178,10 @@ async function reproBug(bug: BugEntry, address: string | undefined, flags: Repro
   const screen = standardScreen();
   screen.write(`${bugTitle(bug)}\n`);
 
-  const isOfZk = caseIndex.brokers.some(({ id, needs }) => id === bug.case && needs?.includes('zookeeper'));
-  const usual = `apache-kafka@${bug.reproduction.release}${isOfZk ? '?mode=zk' : ''}`;
+  const needsZooKeeper = caseIndex.brokers.some(
+    ({ id, needs }) => id === bug.case && needs?.includes('zookeeper'),
+  );
+  const usual = `apache-kafka@${bug.reproduction.release}${needsZooKeeper ? '?mode=zk' : ''}`;
   const outcome = await runBug(bug, {
     ...(await subjectOf(address, flags, usual)),
     ...rest,

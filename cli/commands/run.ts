@@ -69,7 +69,6 @@ Exit codes:
 export const clusterHelp =
   'for client:COMMAND: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)';
 
-/** Defines `ktck run`. */
 export function runCommand(): Command {
   const command = addClaims(addSelection(addSubject(withOwnCases(new Command('run')))))
     .description('test a broker or a client against the specification and write a report')
@@ -148,7 +147,6 @@ export const claimsIn = ({ profile, release }: ClaimFlags): Pick<RunRequest, 'pr
 
 const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
-/** Parses the value of `--release`. */
 function release(value: string): string {
   const error = unknownRelease(value);
   if (error !== undefined) throw new InvalidArgumentError(error);
@@ -162,21 +160,18 @@ export function shard(value: string): Shard {
   return parsed;
 }
 
-/** Parses a flag's value as a whole number. */
 export function integer(value: string): number {
   const number = Number(value);
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError('It must be a whole number.');
   return number;
 }
 
-/** Parses a flag's value as a whole number of at least 1. */
 export function positiveInteger(value: string): number {
   const number = integer(value);
   if (number < 1) throw new InvalidArgumentError('At least 1 is needed.');
   return number;
 }
 
-/** Parses a flag's value as a number above 0. */
 export function positiveNumber(value: string): number {
   const number = Number(value);
   if (!(number > 0) || !Number.isFinite(number))

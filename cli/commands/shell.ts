@@ -41,7 +41,6 @@ Examples:
   ktck shell /var/lib/kafka/data cat '/topics/orders/*' --json | jq 'select(.leader? == 1)'
   ktck shell 00000000000000001287-0000000013.checkpoint cat /features/metadata.version`;
 
-/** Defines `ktck shell`. */
 export function shellCommand(): Command {
   return new Command('shell')
     .description('show the metadata of a cluster, from the log and the snapshots of a KRaft node')
@@ -89,9 +88,9 @@ function metadataIn(path: string): ReadMetadata {
       );
     return readMetadata(nodeTree(directory), isDirectory ? undefined : basename(whole));
   } catch (error) {
-    const isTheirs =
+    const isInputError =
       error instanceof Error && (['NoMetadata', 'Unreadable'].includes(error.name) || 'code' in error);
-    if (!isTheirs) throw error;
+    if (!isInputError) throw error;
     throw new CommandError(exitCodes.badData, `${path}: ${error.message}.`);
   }
 }

@@ -118,7 +118,6 @@ Exit codes:
   64   wrong usage
   70   a bug in ktck`;
 
-/** Defines `ktck sim`. */
 export function simCommand(): Command {
   return new Command('sim')
     .description('run the reference brokers in virtual time under faults, and check that no record is lost')
@@ -175,14 +174,12 @@ export function simCommand(): Command {
     .action(simAction);
 }
 
-/** Parses the value of `--brokers`. */
 function brokerCount(text: string): number {
   const count = positiveInteger(text);
   if (count < 3 || count > 9) throw new InvalidArgumentError('There can be 3 to 9 brokers.');
   return count;
 }
 
-/** Parses the value of `--controllers`. */
 function controllerCount(text: string): number {
   const count = positiveInteger(text);
   if (count < 3 || count > 9)
@@ -190,7 +187,6 @@ function controllerCount(text: string): number {
   return count;
 }
 
-/** Parses the value of `--faults`. */
 function faultNames(text: string): readonly string[] {
   const asked = text.split(',');
   const known: readonly string[] = ['all', 'none', ...tieredFaultKinds];
@@ -203,10 +199,8 @@ function faultNames(text: string): readonly string[] {
 const kindsOf = (asked: readonly string[], tiered: boolean): readonly FaultKind[] =>
   (tiered ? tieredFaultKinds : faultKinds).filter((kind) => asked.includes(kind) || asked.includes('all'));
 
-/** Prints a line to standard output. */
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Performs `ktck sim`. */
 async function simAction(flags: SimFlags): Promise<void> {
   if (flags.replay !== undefined) {
     await replay(flags.replay, flags);

@@ -41,7 +41,7 @@ const brokerCases = [
   'offsets/both-ends',
 ];
 
-/** Emulated clients mostly wait, so all of them run at once. A real one is a process. */
+/** How many cases run at once. Emulated clients mostly wait, so all of them do. A real one is a process. */
 const jobs = { emulated: 80, real: 8 };
 
 interface SmokeFlags extends SubjectFlags {
@@ -63,14 +63,12 @@ advertises. If one is not on this machine, they start only with --allow-remote.
 The exit codes are those of \`ktck run\`: a cell that breaks is a failed case.
 With --real-clients the code is 2 if no real library ran.`;
 
-/** Defines `ktck smoke`. */
 export const smokeCommand = (): Command =>
   addSubject(new Command('smoke').description('show which clients work, and run five quick cases'))
     .option('--real-clients', 'run applications with the real client libraries')
     .addHelpText('after', commandsAsTyped(examples))
     .action(smoke);
 
-/** Performs `ktck smoke`. */
 async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, `A directory has no quick cases: use ${asTyped('ktck run')}.`);
@@ -94,7 +92,7 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
   });
   const results = outcome.report?.cases ?? [];
   process.stdout.write(clientsText(outcome.report && shownCells(outcome.report), standardScreen('stdout')));
-  // One broken cell of each column stands for the others.
+  // The table has a column for each feature. Show the failure of only one client for each.
   const broken = Object.values(featureCases).flatMap(
     ({ caseId }) => results.find((result) => result.caseId === caseId && hasFailed(result)) ?? [],
   );
@@ -146,7 +144,7 @@ function textOf(result: CaseResult): string {
   if (verdict === 'pass') return line;
   const broken = checks.find((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const why = broken?.message ?? reason ?? 'no reason was given';
-  // The command would emulate the client.
+  // The failure of a real client gets no command, because the repetition would only emulate that client.
   const command = cellOf(result)?.isReal ? '' : `  ${repeatCommand(repro.command, process.argv.slice(2))}\n`;
   return `${line}  ${harmless(why)}\n${command}`;
 }

@@ -72,7 +72,6 @@ Examples:
 
 Exit codes are those of \`ktck run\`, except that 3 becomes 0: the faults are drawn, so a soak need not meet a failure that --baseline lists.`;
 
-/** Defines `ktck soak`. */
 export function soakCommand(): Command {
   return addDebugFlags(addClaims(addSubject(new Command('soak'))))
     .description('kill and isolate brokers under load, and check that no acknowledged record is lost')
@@ -109,7 +108,6 @@ export function soakCommand(): Command {
     .action(soakAction);
 }
 
-/** Parses the value of `--brokers`. */
 function brokerCount(value: string): number {
   const count = positiveInteger(value);
   if (count < fewestForFailover) throw new InvalidArgumentError(`At least ${fewestForFailover} are needed.`);
@@ -118,10 +116,12 @@ function brokerCount(value: string): number {
   return count;
 }
 
-/** The exit code of a known failure that did not occur, which says nothing about one seed. */
+/**
+ * The exit code of `ktck run` if a known failure did not occur. A soak ignores it, because its random faults
+ * need not cause that failure.
+ */
 const knownFailureGone = 3;
 
-/** Performs `ktck soak`. */
 async function soakAction(named: string | undefined, flags: SoakFlags): Promise<void> {
   const { allowRemote, out, baseline, keepData, hold, timeoutScale = 1 } = flags;
   const { seed = 1 + (Date.now() % 1_000_000) } = flags;

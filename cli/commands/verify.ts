@@ -1,6 +1,7 @@
 /**
  * `ktck verify [entry…]`: checks a fix without a whole run. It repeats only the tests that have shown the
- * named entries of a report, and says which entries are fixed.
+ * named entries of a report, and says which entries are fixed. An entry is one cause of failures, with the
+ * tests that show it.
  */
 
 import { accessSync, constants, existsSync } from 'node:fs';
@@ -77,7 +78,6 @@ Exit codes:
   2    a failure was not tested: its check was not reached under the same faults, or it was skipped
   others as for \`ktck run\``;
 
-/** Defines `ktck verify`. */
 export const verifyCommand = (): Command =>
   addDebugFlags(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('verify')))))
     .description('check quickly whether failures of a report are fixed')
@@ -104,7 +104,6 @@ export const verifyCommand = (): Command =>
     .addHelpText('after', commandsAsTyped(examples))
     .action(verifyAction);
 
-/** Performs `ktck verify`. */
 async function verifyAction(words: readonly string[], flags: VerifyFlags): Promise<void> {
   const screen = standardScreen('stdout');
   const names = words.filter(isEntryName);
@@ -182,7 +181,6 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
 /** The folder of a report, which may be named by its `report.json`. */
 const folderOf = (report: string): string => (isFile(report) ? dirname(report) : report);
 
-/** Whether this folder can be written or created. */
 function canWrite(folder: string): boolean {
   if (!existsSync(folder)) return canWrite(dirname(folder));
   try {
@@ -203,26 +201,30 @@ function entriesToRun(named: readonly ReportedEntry[], budgetMs: number, screen:
     screen.write(`Skipped because ${title}. ${hint}\n`);
 
   const { seed } = named[0]!.header.invocation;
-  // A wait that a budget has cut off has no failed test to repeat.
+  // An entry may only say that the budget ended while a test was waiting. It has no failed test to repeat.
   const waits = wanted.filter(({ sample, cells }) => sample === undefined && cells.length === 0);
   for (const wait of waits)
     screen.write(entryText('not tested', `${wait.name} ${wait.title}`, [wait.hint ?? wait.found], screen));
 
   const failures = wanted.filter((entry) => !waits.includes(entry));
-  const ofSeed = failures.filter(
+  const fittingSeed = failures.filter(
     ({ members, header }) =>
       header.invocation.seed === seed || !members.some(({ result }) => result?.isDrawn),
   );
-  const entries = entriesWithin(ofSeed, budgetMs);
+  const entries = entriesWithin(fittingSeed, budgetMs);
   const namesOf = (all: readonly ReportedEntry[], taken: readonly ReportedEntry[]): string =>
     someOf(
       all.filter((each) => !taken.includes(each)).map(({ name }) => name),
       20,
     );
-  if (ofSeed.length < failures.length)
-    screen.write(`Skipped because they need another seed: ${namesOf(failures, ofSeed)}. Name their cases.\n`);
-  if (entries.length < ofSeed.length)
-    screen.write(`Skipped for lack of time: ${namesOf(ofSeed, entries)}. Name them, or raise --budget.\n`);
+  if (fittingSeed.length < failures.length)
+    screen.write(
+      `Skipped because they need another seed: ${namesOf(failures, fittingSeed)}. Name their cases.\n`,
+    );
+  if (entries.length < fittingSeed.length)
+    screen.write(
+      `Skipped for lack of time: ${namesOf(fittingSeed, entries)}. Name them, or raise --budget.\n`,
+    );
   return entries;
 }
 

@@ -28,10 +28,11 @@ export interface Pair {
   readonly sessions: readonly [Session, Session];
   /** The addresses of the two subjects, as the user would type them. */
   readonly names: readonly [string, string];
+  /** For each subject, the watch that notices a full disk on this machine. */
   readonly machines: readonly MachineWatch[];
 }
 
-/** These delays change no response, and would take most of the time. */
+/** Turns off the delays of Apache Kafka that change no response, and would take most of the time. */
 const withoutDelays = {
   'group.initial.rebalance.delay.ms': '0',
   'group.coordinator.append.linger.ms': '0',
@@ -48,7 +49,7 @@ export async function withPair(
   flags: SubjectFlags,
   work: (pair: Pair) => Promise<void>,
 ): Promise<void> {
-  await withSession(first, flags.commandConfig, flags, async (one, ofOne) => {
+  await withSession(first, flags.commandConfig, flags, async (one, firstMachine) => {
     const named = second ?? `builtin:reference${one.zookeeper === undefined ? '' : '?mode=zk'}`;
     const likeFirst = named.startsWith('builtin:reference') && {
       release: knownRelease(one.release),
@@ -58,8 +59,12 @@ export async function withPair(
       named,
       flags.secondCommandConfig,
       { ...flags, ...likeFirst, connectTo: flags.secondConnectTo },
-      async (other, ofOther) => {
-        await work({ sessions: [one, other], names: [first, named], machines: [ofOne, ofOther] });
+      async (other, secondMachine) => {
+        await work({
+          sessions: [one, other],
+          names: [first, named],
+          machines: [firstMachine, secondMachine],
+        });
       },
     );
   });

@@ -11,6 +11,7 @@ import { requirementsNamed } from '../run/named-requirements.ts';
 
 const shownRequests = 5;
 const mostRequirements = 2;
+/** Errors that have too many causes to point to one requirement. */
 const generalErrors = ['INVALID_REQUEST', 'INVALID_CONFIG', 'UNKNOWN_SERVER_ERROR'];
 
 /** Shortens a text to this length, and makes it safe to print. */
@@ -32,8 +33,8 @@ export function requirementsAbout({ field, values }: Pick<ReportedDifference, 'f
   const name = path.at(-1) ?? 'errorCode';
   const errors = values.filter((value) => /^[A-Z]+_[A-Z_]+$/.test(value) && !generalErrors.includes(value));
   // A field with a name of one word, such as `value` or `configs`, is also a word of unrelated sentences.
-  const ofField = /[A-Z]/.test(name) ? [name.replace(/[A-Z]/g, '[ _]$&')] : [];
-  const words = /[eE]rrorCode$/.test(name) ? errors : ofField;
+  const fieldPatterns = /[A-Z]/.test(name) ? [name.replace(/[A-Z]/g, '[ _]$&')] : [];
+  const words = /[eE]rrorCode$/.test(name) ? errors : fieldPatterns;
   const names = (sentence: string, word: string): boolean => new RegExp(`\\b${word}\\b`, 'i').test(sentence);
   const found = requirementsNamed(api).filter((id) =>
     requirements[id].text
@@ -41,7 +42,7 @@ export function requirementsAbout({ field, values }: Pick<ReportedDifference, 'f
       .split(/(?<=\.) /)
       .some((sentence) => names(sentence, api) && words.some((word) => names(sentence, word))),
   );
-  // A word that many of them have does not tell which one applies.
+  // A word that occurs in many requirements does not tell which one applies.
   if (found.length > mostRequirements) return [];
   return found.filter((id) => !isAboutOtherSituation(id, api)).map((id) => `${id} ${requirements[id].title}`);
 }

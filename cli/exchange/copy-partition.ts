@@ -1,6 +1,6 @@
 /**
- * Copies partition directories from one product to another, under the name and topic id of the reader's
- * topic.
+ * Copies partition directories from one broker, the writer, to another implementation or release, the reader,
+ * under the name and topic id of the reader's topic.
  *
  * Shape   `pack` reads a partition of a stopped node, `unpack` replaces the reader's empty directory by it.
  *         The partition's checkpoint offsets are copied too. If the writer was killed, the reader's marker of
@@ -20,6 +20,7 @@ import {
 } from '../../conformance/testkit/files/partition-directory.ts';
 
 const metadata = 'partition.metadata';
+/** The checkpoint files from which the partition's offsets are copied. */
 const carried = [recoveryPoints, highWatermarks, logStarts] as const;
 
 /** The files of one partition, and its offsets in the checkpoints. */
@@ -31,7 +32,6 @@ export interface PartitionCopy {
   readonly clean: boolean;
 }
 
-/** Reads one partition of a stopped node. */
 export async function pack(disk: NodeDisk, topic: string, partition: number): Promise<PartitionCopy> {
   const files = new Map<string, Uint8Array>();
   const directory = `${topic}-${partition}`;

@@ -1,7 +1,8 @@
 /**
- * Exchanges partition directories between products. Each product writes topics and is stopped cleanly or
- * killed. Each reader opens a copy of the directories, must return the same contents, and appends to them.
- * Then the writer reads the result.
+ * Exchanges partition directories between products: the reference and releases of Apache Kafka. A `Partner`
+ * runs the only node of one product. Each product writes topics and is stopped cleanly or killed. Each reader
+ * opens a copy of the directories, must return the same contents, and appends to them. Then the writer reads
+ * the result.
  *
  * Shape   `new Exchange(options).run()` returns one `Cell` of the table of results for each writer, reader
  *         and stop. A reader opens the directories of all writers in one start.
@@ -164,7 +165,6 @@ export class Exchange {
     await this.#down(partner, 'clean');
   }
 
-  /** Stops a node and checks its files. */
   async #down(partner: Partner, stop: Stop): Promise<void> {
     await partner.down(stop);
     await this.#options.lookAt?.(partner, stop);

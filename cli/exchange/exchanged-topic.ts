@@ -1,8 +1,9 @@
 /**
- * Checks that a topic which one product has written survives the copy of its files to another product. It
- * writes the topics, compares what the reader serves, and lets their producers continue there.
+ * Checks that a topic which one broker has written survives the copy of its files to another implementation
+ * or release. It writes the topics, compares what the reader serves, and lets their producers continue there.
  *
- * Shape   `writeAll` creates one topic of each kind; `inspect` adds findings to a cell.
+ * Shape   a `Partner` is one such broker, and a `Load` generates the batches of one topic. `writeAll` creates
+ *         one topic of each kind (plain, idempotent, compacted and so on); `inspect` adds findings to a cell.
  * Errors  a partition that cannot be read is a finding.
  */
 import { errorText } from './error-text.ts';
@@ -18,6 +19,7 @@ import {
 import type { Partner, Stop } from './partner.ts';
 import { endTransaction, hasMarkers, writeTransactions } from './transactions.ts';
 
+/** The number of batches that the writer produces, and that each reader adds. */
 const [firstBatches, laterBatches] = [22, 6];
 const trimmedTo = 11n;
 
@@ -33,7 +35,6 @@ export interface Cell {
   readonly findings: string[];
 }
 
-/** A written topic, and its contents as the writer returned them. */
 export interface Written {
   readonly topic: string;
   readonly kind: Kind;
@@ -41,7 +42,6 @@ export interface Written {
   readonly contents: PartitionContents;
 }
 
-/** Writes a topic of each kind. */
 export async function writeAll(
   partner: Partner,
   nameFor: (kind: Kind) => string,
@@ -77,6 +77,7 @@ export async function inspect(
   try {
     const found = await readContents(partner.client, topic, contents);
     const compare = kind === 'compacted' ? compactedDifferences : differences;
+    // A killed writer may not have saved its raised log start offset, so the reader may have older records.
     const comparable = cell.stop === 'kill' ? withoutTrimmed(contents, found) : found;
     for (const difference of compare(contents, comparable)) tell(difference);
     cell.looks += looks(contents);

@@ -1,6 +1,7 @@
 /**
- * Checks that groups survive when one product starts on the directory of another. The reader must know the
- * offsets that were committed at the writer, and the members of both group protocols.
+ * Checks that groups survive when one broker (the reader) starts on the directory of another implementation
+ * or release (the writer). A `Partner` is either of them. The reader must know the offsets that were
+ * committed at the writer, and the members of both group protocols.
  *
  * Shape   `writeGroups` runs before the writer stops, and `inspectGroups` runs at the reader.
  * Errors  a difference is added to the results. A coordinator that never answers throws.
@@ -87,6 +88,7 @@ export async function inspectGroups(
   const member = Object.assign(await group.member(times), left.classic);
   compare('the error code of Heartbeat', errorText(await member.heartbeat()), 'NONE');
   const { assignment } = await member.sync();
+  // At the writer, `group.stable` has given the first member the assignment `m0`.
   compare('the assignment of the member', text(assignment), 'm0');
   if (left.consumer === undefined) return;
   const consumer = Object.assign(await consumerOf(partner, topic), left.consumer);

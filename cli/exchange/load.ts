@@ -16,14 +16,14 @@ import { type Codec, codecs } from '../../conformance/testkit/records/batches.ts
 import { buildBatch, type RecordSpec } from '../../conformance/wire/batch.ts';
 import { errorText } from './error-text.ts';
 
-/** The producer of an open transaction. */
 export interface OpenTransaction {
   readonly producerId: bigint;
   readonly producerEpoch: number;
 }
 
 /**
- * The kinds of topics. A `numbered` one has producer ids and sequences, and a `stamped` one LogAppendTime.
+ * The kinds of topics. A `numbered` one has producer ids and sequences, a `stamped` one LogAppendTime, and a
+ * `trimmed` one a log start offset that DeleteRecords has raised.
  */
 export const kinds = ['plain', 'numbered', 'stamped', 'trimmed', 'compacted', 'transactional'] as const;
 export type Kind = (typeof kinds)[number];
@@ -31,7 +31,6 @@ export type Kind = (typeof kinds)[number];
 const segmentBytes = 3_000;
 const shared = { 'index.interval.bytes': '300', 'segment.index.bytes': '4096' };
 
-/** The configurations for each kind of topic. */
 const configsOf: Readonly<Record<Kind, Readonly<Record<string, string>>>> = {
   plain: shared,
   numbered: shared,
@@ -49,7 +48,6 @@ export async function createPortable(client: KafkaClient, kind: Kind, topic: str
   await client.createTopic(topic, { configs: { ...configsOf[kind], 'segment.index.bytes': '64' } });
 }
 
-/** Creates the topic. */
 export async function createFor(client: KafkaClient, kind: Kind, topic: string): Promise<void> {
   const untestable = (reason: string): never => {
     throw new Error(reason);
@@ -69,7 +67,6 @@ export class Load {
   #batches = 0;
   #sequence = 0;
   #last: Uint8Array = new Uint8Array(0);
-  /** The open transaction, if there is one. */
   open: OpenTransaction | undefined;
 
   private constructor(kind: Kind, bornMs: bigint, id: { producerId: bigint; producerEpoch: number }) {
@@ -111,12 +108,10 @@ export class Load {
     return copy;
   }
 
-  /** The next sequence of the producer. */
   get sequence(): number {
     return this.#sequence;
   }
 
-  /** The last sent batch. */
   get last(): Uint8Array {
     return this.#last;
   }
@@ -145,7 +140,10 @@ export class Load {
     return later.next();
   }
 
-  /** Builds one record of a batch, whose size, key and time follow from its position. */
+  /**
+   * Builds record `at` of batch `number`. The constants only vary the records: every fifth batch goes back in
+   * time, and every seventh has null values, except in a `plain` topic.
+   */
   #record(number: number, at: number): RecordSpec {
     const size = 20 + ((number * 37 + at) % 160);
     const step = BigInt(number * 1_000 - (number % 5 === 3 ? 2_500 : 0) + at);
@@ -186,7 +184,9 @@ export class Load {
       );
   }
 
-  /** Determines by the log end offset which of the batches in flight were appended. */
+  /**
+   * Counts the batches that were in flight at a kill as sent, as far as the log has grown by their `records`.
+   */
   catchUp(records: number): void {
     while (records > 0) {
       const before = this.#sequence;

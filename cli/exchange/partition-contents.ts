@@ -1,5 +1,6 @@
 /**
- * Reads everything that a client can see of a partition, and compares it between writer and reader.
+ * Reads everything that a client can see of a partition, and compares it between the broker that wrote the
+ * files (the writer) and the broker that has opened a copy of them (the reader).
  *
  * Shape   `readContents(client, topic)`; `differences(before, after)` returns messages, none if both are
  *         equal.
@@ -20,12 +21,11 @@ export type ProducerRow = readonly [
 ];
 
 /**
- * The special timestamp for the record with the largest timestamp (KIP-734). Earlier releases treat it as an
- * ordinary one.
+ * The special timestamp for the record with the largest timestamp (KIP-734). Versions of ListOffsets before 7
+ * treat it as an ordinary one.
  */
 const [largestTime, firstWithLargestTime] = [-3n, 7];
 
-/** The contents of one partition. */
 export interface PartitionContents {
   readonly batches: readonly ParsedBatch[];
   readonly earliest: bigint;
@@ -147,6 +147,7 @@ export function differences(writer: PartitionContents, reader: PartitionContents
   }
   for (const [time, [offset, timestamp]] of writer.byTime) {
     const other = reader.byTime.get(time);
+    // Further batches may answer a timestamp that had no offset, or may have the largest timestamp.
     const mayHaveChanged = hasGrown && (offset < 0n || time < 0n);
     if (other !== undefined && !mayHaveChanged)
       tell(`the offset for timestamp ${time}`, `${offset} at ${timestamp}`, other.join(' at '));

@@ -1,6 +1,7 @@
 /**
- * Runs one of the products that exchange their files in `ktck exchange`. It starts and stops the product's
- * only node, and gives access to its files while that is stopped.
+ * Runs one of the products that exchange their files in `ktck exchange`: the reference, or a release of
+ * Apache Kafka. It starts and stops the product's only node, and gives access to its files while that is
+ * stopped.
  *
  * Shape   `Partner.open(address)`; between `down` and `up` its files may be read and written; `client`
  *         belongs to the last `up`.
@@ -31,7 +32,6 @@ const config = {
   'transaction.partition.verification.enable': 'false',
 };
 
-/** The settings of one product. */
 export interface ProductSettings {
   /** Additional broker configurations. */
   readonly config?: Readonly<Record<string, string>>;
@@ -45,7 +45,6 @@ export interface PartnerOptions extends ProductSettings {
   readonly progress: (line: string) => void;
 }
 
-/** A product and its node. */
 export class Partner {
   readonly name: string;
   readonly #subject: Subject;
@@ -65,7 +64,7 @@ export class Partner {
   /** Starts one node of a product, and connects to it. */
   static async open(
     address: string,
-    { workDirectory, progress, release, ...terms }: PartnerOptions,
+    { workDirectory, progress, release, ...settings }: PartnerOptions,
   ): Promise<Partner> {
     const adapter = await adapterFor(address);
     const subject = await adapter.open(address, {
@@ -76,7 +75,9 @@ export class Partner {
       progress,
     });
     try {
-      const { nodes } = await perform(subject, 'cluster.start', { config: { ...config, ...terms.config } });
+      const { nodes } = await perform(subject, 'cluster.start', {
+        config: { ...config, ...settings.config },
+      });
       return new Partner(nameOf(address), subject, nodes, await session(subject, nodes, address, release));
     } catch (error) {
       await subject.stop();
@@ -88,7 +89,6 @@ export class Partner {
     return this.#client;
   }
 
-  /** The files of the node. */
   get disk(): NodeDisk {
     return this.#cluster().disk(this.#node);
   }
@@ -98,7 +98,6 @@ export class Partner {
     return this.#cluster().remote;
   }
 
-  /** Starts the node, if it is not up. */
   async up(): Promise<void> {
     if (this.#running) return;
     await this.#cluster().start(this.#node);
@@ -106,7 +105,6 @@ export class Partner {
     this.#client = new KafkaClient(this.#session, new Transcript());
   }
 
-  /** Stops the node, if it is not down. */
   async down(how: Stop): Promise<void> {
     if (!this.#running) return;
     await this.#client.dispose();
@@ -120,7 +118,6 @@ export class Partner {
     await this.#subject.stop();
   }
 
-  /** The id of the only node. */
   get #node(): number {
     return this.#nodes[0]!.id;
   }

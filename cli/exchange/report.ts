@@ -1,4 +1,7 @@
-/** Formats the results of the exchange as Markdown tables. */
+/**
+ * Formats the results of `ktck exchange` as Markdown tables. A `Cell` says whether one broker could read the
+ * files that another wrote before a clean stop or a kill.
+ */
 import { markdownTable } from 'markdown-table';
 import { md } from '../../conformance/reports/formats/markdown-text.ts';
 import type { Cell } from './exchanged-topic.ts';

@@ -1,7 +1,7 @@
 /**
- * Checks that transactions survive when one product reads the files of another. The writer commits one,
- * aborts two and leaves one open. With read_committed the reader must return the same records, and it must be
- * able to end the open transaction.
+ * Checks that transactions survive when one broker reads the files of another implementation or release. The
+ * writer commits one, aborts two and leaves one open. With read_committed the reader must return the same
+ * records, and it must be able to end the open transaction.
  *
  * Shape   `writeTransactions` needs no coordinator; `endTransaction` writes the marker that a coordinator
  *         would send.
@@ -13,7 +13,7 @@ import { Txn, writeMarkers } from '../../conformance/testkit/producers/markers.t
 import { errorText } from './error-text.ts';
 import type { Load, OpenTransaction } from './load.ts';
 
-/** Makes the least context that the test kit's helpers need outside a case. */
+/** Makes a stand-in for the context of a case, with only the two fields that `Txn` and `writeMarkers` use. */
 const contextOf = (client: KafkaClient): CaseContext =>
   ({
     client,

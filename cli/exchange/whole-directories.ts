@@ -1,9 +1,9 @@
 /**
- * Exchanges whole log directories between products: meta.properties, metadata log, checkpoints and
- * partitions.
+ * Exchanges whole log directories between products (the reference and releases of Apache Kafka):
+ * meta.properties, metadata log, checkpoints and partitions.
  *
- * Shape   `exchangeWhole(options)` returns one `Cell` for each writer, reader and stop. The reader's
- *         directory is replaced by the writer's, which has snapshots of the metadata.
+ * Shape   `exchangeWhole(options)` returns one `Cell` of the table of results for each writer, reader and
+ *         stop. The reader's directory is replaced by the writer's, which has snapshots of the metadata.
  * Errors  a refused start is a finding. Readers of an older release than the writer are left out, because
  *         Kafka does not support such downgrades.
  */
@@ -23,7 +23,6 @@ import { nameOf, Partner, type Stop } from './partner.ts';
 export const manySnapshots = { 'metadata.log.max.record.bytes.between.snapshots': '2000' };
 export const SNAPSHOT = /^__cluster_metadata-0\/0*[1-9]\d*-\d{10}\.checkpoint$/;
 
-/** The directory of a writer. */
 interface WrittenDirectory {
   readonly writer: string;
   readonly stop: Stop;
@@ -37,16 +36,16 @@ export async function exchangeWhole({ writers, readers, stops, progress }: Excha
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-exchange-');
   const cells: Cell[] = [];
   try {
-    const left: WrittenDirectory[] = [];
+    const directories: WrittenDirectory[] = [];
     for (const address of writers) {
       for (const stop of stops) {
         progress(`${nameOf(address)} writes a whole directory, then: ${stop}`);
-        left.push(await write(address, stop, { workDirectory, progress }));
+        directories.push(await write(address, stop, { workDirectory, progress }));
       }
     }
     for (const address of readers) {
-      const mine = left.filter(({ writer }) => !isOlder(address, writer));
-      if (mine.length > 0) cells.push(...(await readAll(address, mine, { workDirectory, progress })));
+      const readable = directories.filter(({ writer }) => !isOlder(address, writer));
+      if (readable.length > 0) cells.push(...(await readAll(address, readable, { workDirectory, progress })));
     }
   } finally {
     await removeFiles();
@@ -90,13 +89,13 @@ const inside = ({ workDirectory, progress }: Surroundings, name: string): Surrou
 /** Lets one product start on the whole directory of each writer, and returns a cell for each. */
 async function readAll(
   address: string,
-  left: readonly WrittenDirectory[],
+  directories: readonly WrittenDirectory[],
   surroundings: Surroundings,
 ): Promise<Cell[]> {
   const partner = await Partner.open(address, inside(surroundings, `reader ${nameOf(address)}`));
   const cells: Cell[] = [];
   try {
-    for (const each of left) {
+    for (const each of directories) {
       const cell: Cell = {
         writer: nameOf(each.writer),
         reader: partner.name,

@@ -8,8 +8,8 @@ import { linesOf, readMarks } from '../../conformance/reports/traceability/sourc
 import { isClone, packageFolder } from '../tool.ts';
 
 /**
- * Returns the path by which the user can open a file of the package. npm runs the commands of a clone in its
- * root.
+ * Returns the path by which the user can open a file of the package. In a clone of the repository it stays
+ * relative, because npm runs commands in the root folder.
  */
 export function shownPath(path: string): string {
   if (isClone) return path;
@@ -20,7 +20,10 @@ export function shownPath(path: string): string {
 
 let marks: readonly Mark[] | undefined;
 
-/** Finds the places in the reference that name a requirement. Deciding lines come before declarations. */
+/**
+ * Finds the places in the reference that name a requirement. Marks on single lines of code come before those
+ * on declarations.
+ */
 export function marksOfRequirement(id: string): Mark[] {
   marks ??= readMarks(packageFolder);
   const own = marks.filter((mark) => mark.id === id);

@@ -16,7 +16,6 @@ export function bugNamed(word: string): BugEntry | undefined {
   throw new CommandError(exitCodes.usage, `There is no known bug ${word}: choose one of ${ids}.`);
 }
 
-/** Explains a known bug of Apache Kafka. */
 export function explainBug(bug: BugEntry): string {
   const wrapped = (text: string): string[] => wrap(text, 98).split('\n');
   const violated = violatedBy(bug).map((id) => `${id} ${requirements[id as RequirementId].title}`);

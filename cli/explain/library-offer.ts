@@ -1,4 +1,7 @@
-/** Says which operations a library offers and lacks, by mechanism, and which one to add next. */
+/**
+ * Says which operations the adapter of a library offers and lacks, and which one to add next. The operations
+ * are grouped by the mechanism of Kafka that they belong to.
+ */
 
 import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { libraryMechanisms, operationsOf } from '../../conformance/driver/library/mechanisms.ts';

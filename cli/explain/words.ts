@@ -1,6 +1,6 @@
 /**
- * Explains a word such as `ISR` or `compaction`: its meaning in the glossary, its chapter, and the code of
- * that chapter.
+ * Explains a word such as `ISR` or `compaction`: its meaning in the glossary, its chapter of the
+ * specification, and the code that implements that chapter.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +40,6 @@ const namedChapters = (): (Chapter & { readonly names: readonly string[] })[] =>
     names: [chapter.slug, chapter.title, ...chapter.otherNames],
   }));
 
-/** Reads the rows of the glossary. */
 const glossary = (): GlossaryRow[] => glossaryRows(read('docs/glossary.md'));
 
 /** All names of chapters and terms of the glossary. */
@@ -68,6 +67,7 @@ export function wordLines(word: string, suite: readonly CaseOutline[]): string[]
 
 /** Explains a chapter: its purpose, its code, and the next commands. */
 function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly CaseOutline[]): string[] {
+  // The splices of a chapter are the requirements that it includes.
   const ids = splices.map(({ id }) => id);
   const purpose = read(path)
     .replace(/^#.*$/gm, '')
@@ -89,7 +89,10 @@ function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly C
   ];
 }
 
-/** Lists the files of a tour in reading order, each with its explanation. */
+/**
+ * Lists the files of a tour, which is a guide to the code of one mechanism, in reading order, each with its
+ * explanation.
+ */
 const tourLines = ({ anchor, steps }: Tour): string[] =>
   section(
     `Read in this order (${shownPath(toursPath)}#${anchor})`,

@@ -33,7 +33,6 @@ export interface Broker {
 
 /** Whether a published port leads to one of Kafka's usual ports. */
 const hasKafkaTarget = ({ target }: Port): boolean => isKafkaPort(target);
-/** Makes a usage error. */
 const usage = (sentence: string): CommandError => new CommandError(exitCodes.usage, sentence);
 
 /** The address at which a published port is reached from this machine. */
@@ -60,7 +59,10 @@ function guessedListener({ name, ports }: Service): Listener {
   return { host, port: published, publishedAs: likely[0] };
 }
 
-/** Decides how the runner reaches the broker. A published port stays if more than the runner may use it. */
+/**
+ * Decides how ktck reaches the broker. It keeps a fixed published port if a proxy publishes it or other nodes
+ * may use it. Otherwise the broker gets no `address`, and ktck publishes `target` on a free port.
+ */
 function brokerOf(service: Service, all: readonly Service[]): Broker {
   const { host, port, publishedAs } = clientListener(service, all) ?? guessedListener(service);
   const advertised = hostAndPort({ host, port: Number(port) });

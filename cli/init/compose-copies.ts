@@ -35,13 +35,13 @@ const dataPathsOf = (service: Service): string[] =>
 const usualDataPath = /[/_.-](data|datalog|datadir|logs?|storage)[\d_-]*$|^\/(var\/lib|bitnami)\/[^/]+$/i;
 
 /** Matches the directories in which the host keeps its own state. */
-const ofSystem = /^\/($|tmp$|(dev|proc|run|sys|var\/(lib\/docker|log|run))(\/|$))/;
+const systemDirectory = /^\/($|tmp$|(dev|proc|run|sys|var\/(lib\/docker|log|run))(\/|$))/;
 
 /** Whether the directory has files, and they are not those of a log directory of Kafka. */
 function hasInput(hostPath: string): boolean {
   try {
-    const ofKafka = ['meta.properties', '*/meta.properties', '*/00000000*.log'];
-    return readdirSync(hostPath).length > 0 && globSync(ofKafka, { cwd: hostPath }).length === 0;
+    const kafkaFiles = ['meta.properties', '*/meta.properties', '*/00000000*.log'];
+    return readdirSync(hostPath).length > 0 && globSync(kafkaFiles, { cwd: hostPath }).length === 0;
   } catch {
     return false; // It is missing, or a container has made it unreadable.
   }
@@ -51,7 +51,7 @@ function hasInput(hostPath: string): boolean {
 function isForData({ target, hostPath }: Mount, service: Service, folder: string): boolean {
   if (hostPath === folder) return false;
   if (usualDataPath.test(target) || dataPathsOf(service).includes(target)) return true;
-  return ofSystem.test(hostPath!) || hostPath === homedir() || !hasInput(hostPath!);
+  return systemDirectory.test(hostPath!) || hostPath === homedir() || !hasInput(hostPath!);
 }
 
 /** Returns the paths that are below `directory`, relative to it. */

@@ -65,6 +65,8 @@ export const advertisesHostname = (service: Service): boolean =>
 function advertisedListeners(service: Service): Listener[] {
   const withHost = (value: string): string =>
     value.replaceAll('://:', `://${service.hostname ?? service.name}:`);
+  // Finds each `NAME://host:port`. Other software advertises addresses too, so only those count that are
+  // local, have a port like 9092, or are in a setting about Kafka or listeners.
   const found = advertisingSettings(service).flatMap(({ key, value }) =>
     [...withHost(value).matchAll(/(?:(\w+):\/\/)?([\w.-]+):(\d+)/g)]
       .map(([, name = '', host = '', port = '']) => ({ name, host, port }))
@@ -73,6 +75,7 @@ function advertisedListeners(service: Service): Listener[] {
   );
   const withoutLogin = found.filter(({ name }) => !/ssl|sasl|tls/i.test(name));
 
+  // Some images take only a host name, as in KAFKA_ADVERTISED_HOST_NAME.
   const hostsAlone = valuesOf(service, /^(?!.*(rest|schema)).*(advertis.*host|kafka_hostname)/i)
     .filter((host) => namesOfHost(service).includes(host))
     .map((host) => ({ host, port: usualPort }));
@@ -105,10 +108,8 @@ export const bindsToName = (service: Service, port: string): boolean =>
     namesOfHost(service).some((name) => value.includes(`${name}:${port}`)),
   );
 
-/** The value of `process.roles`. */
 export const rolesOf = (service: Service): string | undefined => valuesOf(service, /process[._]roles$/i)[0];
 
-/** The node id or broker id in a service's settings. */
 export function nodeIdOf(service: Service): number | undefined {
   const id = valuesOf(service, /(node|broker)[._-]id$/i).find((value) => /^\d{1,9}$/.test(value));
   return id === undefined ? undefined : Number(id);

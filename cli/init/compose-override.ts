@@ -70,7 +70,7 @@ function changesOf(service: Service, plan: ComposePlan): string[] {
   const isNode = plan.nodes.includes(service);
   const lines: string[] = [];
   if (isNode || service.containerName) lines.push(`container_name: ${plan.project}-${service.name}`);
-  // Docker would take the id of the container, which the subject file cannot name.
+  // Without a host name Docker uses the id of the container, which the subject file cannot know in advance.
   if (isNode && service.hostname === undefined && service.networks.length > 0 && advertisesHostname(service))
     lines.push(`hostname: ${text(service.name)}`);
   if (isNode) lines.push('restart: "no"');
@@ -104,7 +104,10 @@ function portsOf(service: Service, { brokers, started }: ComposePlan): string[] 
   return mayBeUsed || service.ports.length === 0 ? [] : ['ports: !reset []'];
 }
 
-/** Keeps the former name of the container as an alias, and prepares a node for cuts. */
+/**
+ * Keeps the former name of the container as an alias, and gives a node that may be cut off from the others a
+ * fixed address and its network for clients.
+ */
 function networksOf(service: Service, plan: ComposePlan): string[] {
   const { containerName } = service;
   const isCut = plan.whyNoCuts === undefined && plan.nodes.includes(service);

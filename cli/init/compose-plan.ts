@@ -141,7 +141,10 @@ function withProfilesOf(names: readonly string[], { services, inactive }: Compos
   return [...services, ...inactive.filter(({ profiles }) => profiles.some((each) => wanted.includes(each)))];
 }
 
-/** Leaves out the brokers of other clusters, and services that depend on a broker, except its proxy. */
+/**
+ * Groups the services that start before the nodes into stages, by their `depends_on`. It leaves out the
+ * brokers of other clusters, and services that depend on a broker, except its proxy.
+ */
 function stagesBefore(
   nodes: readonly Service[],
   brokers: readonly Broker[],

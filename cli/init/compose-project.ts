@@ -212,7 +212,6 @@ function resolved(flags: readonly string[], refusal: (why: string) => CommandErr
   return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
 }
 
-/** Converts the keys of a service into a `Service`. */
 function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: string): Service {
   const { image, build, profiles = [], depends_on: needed = {}, ports = [], volumes = [], tmpfs = [] } = keys;
   const mounts = volumes.flatMap((entry) => mountOf(entry, folder) ?? []);

@@ -134,8 +134,8 @@ function topologyOf({ brokers, controllers, nodes }: ComposePlan): string {
 }
 
 /**
- * Offers `derivedFrom` as a comment if the image of every node is one of Apache Kafka. The key accepts lost
- * records, which only the user may do.
+ * Offers `derivedFrom` as a comment if the image of every node is one of Apache Kafka. That key accepts the
+ * known bugs of the release, including lost records, so only the user may turn it on.
  */
 function derivationOf({ nodes }: ComposePlan): string {
   const image = /(?:^|\/)(?:apache|bitnami|bitnamilegacy)\/kafka(?:-native)?:(\d+\.\d+\.\d+)/;

@@ -1,5 +1,6 @@
 /**
- * Reads and writes baselines (`ktck.baseline.yaml`).
+ * Reads and writes baselines (`ktck.baseline.yaml`). A baseline lists the known failures of a subject, one in
+ * each row, so that CI fails only for new ones.
  *
  * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
  * Source  spec/schemas/baseline.schema.json
@@ -57,7 +58,7 @@ export function readBaseline(path: string): Baseline {
     );
   };
   const content = contentOf(() => document.toJS(), refuse) as { failures?: unknown } | null;
-  // As people write a list without entries: only comments, or `failures:` without a value.
+  // A baseline that was emptied by hand may have only comments, or `failures:` without a value.
   if (content === null) return emptyBaseline;
   const hasNone =
     content.failures === null || (Array.isArray(content.failures) && content.failures.length === 0);
@@ -71,7 +72,8 @@ export function readBaseline(path: string): Baseline {
     const error = errorOfRow(row);
     if (error !== undefined) throw refusalAt(path, line, error);
 
-    // Another release of ktck may have it, and the user's own requirements are not always loaded.
+    // An unknown requirement only gets a warning: another release of ktck may have it, and the user's own
+    // requirements are not always loaded.
     const { requirement: id } = row;
     if (id !== undefined && !(id in requirements) && !id.startsWith('OWN-'))
       process.stderr.write(
@@ -88,11 +90,11 @@ function errorOfRow(row: BaselineRow): string | undefined {
   if (api !== undefined && !names.includes(api))
     return `Kafka has no API ${JSON.stringify(api)}${didYouMean(api, names)}`;
 
-  // Only these problems are told apart by their request.
-  const isOfRequest = requirement === readableResponse || outcome === 'undecided';
-  const [one, other] = [requirement, outcome, !isOfRequest && api].filter(Boolean);
+  // A row may name both an API and a problem only for a missing or unreadable response, or an undecided test.
+  const mayNameApi = requirement === readableResponse || outcome === 'undecided';
+  const [one, other] = [requirement, outcome, !mayNameApi && api].filter(Boolean);
   if (other) return `a row has both ${one} and ${other}: give each a row of its own`;
-  if (error !== undefined && !isOfRequest)
+  if (error !== undefined && !mayNameApi)
     return `only a row of ${readableResponse} or with the outcome undecided can have an error: remove it`;
   if (requirement === undefined && (clause ?? fault ?? (outcome && harm === 'any' ? undefined : harm)))
     return 'only the row of a requirement can have a clause, a harm or a fault: remove it';
@@ -107,7 +109,7 @@ export function writeBaseline(path: string, baseline: Baseline): void {
   const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
   const { schemaVersion, failures, tested, gaps, apiVersions } = baseline;
   const rows = failures.map(({ cases, writers, ...row }) => ({ ...row, cases, writers }));
-  // Only ktck reads these, so they get few lines, and the rows make up the file.
+  // Only ktck reads these three keys. They get empty placeholders here, and a compact text below.
   const recorded = {
     ...(apiVersions && { apiVersions: {} }),
     ...(gaps && { gaps: {} }),

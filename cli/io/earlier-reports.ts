@@ -21,7 +21,7 @@ import { coreFaults, injectsFault } from '../../conformance/judging/verdict/core
 import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { withoutDerivedFields } from './stored-fields.ts';
 
-/** A result with the fields that earlier releases had in place of gaps, and then beside them. */
+/** A result with the fields in which earlier releases recorded gaps: the parts of a test that did not run. */
 interface EarlierResult extends CaseResult {
   readonly leftOut?: readonly string[];
   readonly cannotMeet?: readonly string[];
@@ -129,17 +129,18 @@ function withFormerGaps({ leftOut, cannotMeet, claimedNotExercised, ...result }:
 }
 
 /**
- * Gives a result the evidence that earlier releases have assumed: each recorded fault has counted, and so has
- * the effect of a core fault or a failover whose test has run. Some recorded faults only with a final read.
+ * Fills in `shown`, the list of faults whose effect the test has observed. Earlier releases had no such list.
+ * They counted each recorded fault, and assumed that a passing test of a failover or of one of `coreFaults`
+ * had seen its effect. Some releases recorded the faults only in `readBack`.
  */
 function withFormerEvidence(result: CaseResult): CaseResult {
   const { caseId, shown, faults, readBack } = result;
   const kinds = faults ?? (readBack && [...readBack.faults, ...(readBack.withoutEffect ?? [])]);
   if (shown !== undefined) return result;
 
-  const ofFailover = { effect: 'failover', faults: ['kill'] } as const;
-  const ofCore = coreFaults.find((fault) => injectsFault(result, fault))?.shows;
-  const wanted = caseId === 'guarantees/killed-leader' ? ofFailover : ofCore;
+  const failoverEffect = { effect: 'failover', faults: ['kill'] } as const;
+  const coreEffect = coreFaults.find((fault) => injectsFault(result, fault))?.shows;
+  const wanted = caseId === 'guarantees/killed-leader' ? failoverEffect : coreEffect;
   const assumed: Shown[] = kinds?.map((fault) => ({ effect: 'response', fault })) ?? [];
   if (wanted && ['pass', 'warn'].includes(result.verdict))
     assumed.push({ effect: wanted.effect, ...(wanted.faults && { fault: wanted.faults[0]! }) });

@@ -10,10 +10,10 @@ import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts'
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
 
 /**
- * fast-check throws a plain `Error`, and the user may have another copy of the library, so only its text
- * identifies it.
+ * Matches the message of a failed property. fast-check throws a plain `Error`, and the user may have another
+ * copy of the library, so only its text identifies it.
  */
-const report =
+const failureMessage =
   /^Property failed after \d+ tests\n\{ (seed: -?\d+).*\n(Counterexample: .*?)\nShrunk \d+ time/s;
 
 /** The number of properties that the current case has begun and that have not ended. */
@@ -35,8 +35,8 @@ async function countProperties(): Promise<void> {
 }
 
 /**
- * Wraps a user's case, so that a failing fast-check property violates its requirement. A case that ends
- * before its property throws, because it would pass whatever the property finds later.
+ * Wraps a user's case, so that a failing fast-check property violates its requirement. It throws if the case
+ * returns while a property is still running, because the case would pass whatever that property finds later.
  */
 export const withFailingProperties = <Case extends CaseFacts>(definition: Case): Case => ({
   ...definition,
@@ -57,10 +57,11 @@ export const withFailingProperties = <Case extends CaseFacts>(definition: Case):
 
 /** Converts the error of a failing fast-check property into the ending of a case. Any other error stays. */
 function endingOf(error: unknown, { checks }: CaseFacts): unknown {
-  const [, seed, counterexample] = (error instanceof Error && report.exec(error.message)) || [];
+  const [, seed, counterexample] = (error instanceof Error && failureMessage.exec(error.message)) || [];
   if (counterexample === undefined) return error;
   const { cause } = error as Error;
-  // These say nothing about the property, and have their own verdicts.
+  // A failed operation or a broken adapter says nothing about the property. These errors have their own
+  // verdicts.
   if (cause instanceof OperationFailed || cause instanceof AdapterError) return cause;
   const ending = cause instanceof CaseEnded ? cause.ending : undefined;
   if (ending && ending.kind !== 'stopped' && ending.kind !== 'unexpected') return cause;

@@ -18,7 +18,10 @@ export interface Rejected {
 
 type Refuse = (why: string, rejected?: Rejected) => Error;
 
-/** Compiling a schema takes longer than checking a report, and `merge` reads many. */
+/**
+ * Caches the validators. Compiling a schema takes longer than checking a report, and `ktck merge` reads many
+ * reports.
+ */
 const compiled = new WeakMap<object, ValidateFunction>();
 
 /** The options of Ajv, here and in the build. */

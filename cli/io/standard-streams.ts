@@ -67,7 +67,7 @@ function guard(stream: StandardStream, failed: (error: Error) => void): void {
       return true;
     }
     const hasRoom = write(shown(withoutPhrases(decoder.write(chunk))), written);
-    // The event comes too late for a command that exits at once.
+    // The stream's `error` event would come too late for a command that exits at once.
     if (stream.errored) fail(stream.errored);
     return hasRoom || hasFailed;
   };

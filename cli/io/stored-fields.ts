@@ -32,8 +32,8 @@ export function withoutDerivedFields(report: Report): Report {
 }
 
 /**
- * Removes the derived fields of a result, and restores its own verdict. Earlier releases have made a test
- * inconclusive if it saw a wrong answer, and kept its own verdict apart.
+ * Removes the derived fields of a result, and restores its own verdict. Earlier releases of ktck stored the
+ * verdict `inconclusive` for a test that saw a wrong answer, and kept the original verdict in `ownVerdict`.
  */
 function factsOf(stored: StoredResult): CaseResult {
   const { expectation: _expectation, baselineRow: _row, explanations: _rows, ownVerdict, ...result } = stored;
@@ -53,15 +53,18 @@ function withoutAttribution<Any extends Attempt>({
   return attempt as unknown as Any;
 }
 
-/** Rebuilds as much of a baseline as an earlier release has noted in the results of its run. */
+/**
+ * Rebuilds the baseline (the list of known failures) of an old report, which does not contain it but notes
+ * the matching rows in each result. `wholeRows` are the rows that apply to all tests.
+ */
 function formerBaseline(results: readonly StoredResult[], wholeRows: readonly Explanation[]): Baseline {
-  const ofTests = results.flatMap((result) =>
+  const rowsOfTests = results.flatMap((result) =>
     formerRows(result).map((row): BaselineRow => ({ ...row, cases: [nameOf(result)] })),
   );
   const skipped = results.filter((result) => isSkipped(result) && result.expectation === 'new');
   return {
     ...emptyBaseline,
-    failures: [...wholeRows, ...ofTests].map(upgradedRow),
+    failures: [...wholeRows, ...rowsOfTests].map(upgradedRow),
     tested: skipped.map(nameOf),
   };
 }

@@ -34,7 +34,8 @@ export function copyComments(from: Document, to: Document, identityKeys: readonl
 
 /** Adds the comments of one YAML node, and the blank line before it, to another. */
 function addComments(former: Node, node: Node): void {
-  // The parser gives the comment above the first item to the list.
+  // The parser attaches the comment above the first item to the whole list. Move it to that item, so that it
+  // disappears with the item.
   const [first] = isSeq(former) ? former.items : [];
   const below = isNode(first) ? first : node;
   if (former.commentBefore) below.commentBefore = joined(below.commentBefore, former.commentBefore);

@@ -65,23 +65,23 @@ export async function bearerOf(
     settings.refuse(`${endpoint} must be a URL that begins with https:, http: or file:`);
   const parsed = new URL(url);
   // The endpoint has TLS settings of its own, among the options of the login module.
-  const ofTls = new ClientSettings(
+  const tlsSettings = new ClientSettings(
     settings.path,
     new Map([...jaas].filter(([name]) => name.startsWith('ssl.'))),
   );
-  const tls = parsed.protocol === 'https:' ? await tlsOf(ofTls) : undefined;
+  const tls = parsed.protocol === 'https:' ? await tlsOf(tlsSettings) : undefined;
   const token =
     parsed.protocol === 'file:'
-      ? inFile(parsed)
-      : ofEndpoint(settings, jaas, { url: parsed, tls }, allowRemote);
+      ? tokensFromFile(parsed)
+      : tokensFromEndpoint(settings, jaas, { url: parsed, tls }, allowRemote);
   const unknown = [...jaas.keys()].filter(
     (name) => !/^(clientId$|clientSecret$|scope$|extension_|ssl\.)/.test(name),
   );
-  return { token, extensions, unusedOptions: [...unknown, ...ofTls.unused] };
+  return { token, extensions, unusedOptions: [...unknown, ...tlsSettings.unused] };
 }
 
 /** Returns a source of tokens that reads the file for each login, because another program may renew it. */
-const inFile = (url: URL) => async (): Promise<string> => {
+const tokensFromFile = (url: URL) => async (): Promise<string> => {
   try {
     const token = readFileSync(fileURLToPath(url), 'utf8').trim();
     keepSecret(token);
@@ -95,7 +95,7 @@ const inFile = (url: URL) => async (): Promise<string> => {
 };
 
 /** Returns the source of tokens from an OAuth endpoint, whose host must be permitted. */
-function ofEndpoint(
+function tokensFromEndpoint(
   settings: ClientSettings,
   jaas: JaasOptions,
   { url, tls }: { readonly url: URL; readonly tls: ConnectionOptions | undefined },
@@ -122,19 +122,22 @@ function ofEndpoint(
 
 /** Derives an unsecured token and its extensions from the settings of Java or librdkafka. */
 function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
+  // Reading this switch of librdkafka keeps it out of the warning about unused settings.
   settings.get('enable.sasl.oauthbearer.unsecure.jwt');
-  const own = pairsIn(settings.get('sasl.oauthbearer.config'), /\s+/);
+  const librdkafkaOptions = pairsIn(settings.get('sasl.oauthbearer.config'), /\s+/);
   const numbers = Object.entries(withPrefix(jaas, 'unsecuredLoginNumberClaim_'));
   // The first character of a list is its separator.
   const lists = Object.entries(withPrefix(jaas, 'unsecuredLoginListClaim_'));
   const principalClaim =
-    jaas.get('unsecuredLoginPrincipalClaimName') ?? own.get('principalClaimName') ?? 'sub';
+    jaas.get('unsecuredLoginPrincipalClaimName') ?? librdkafkaOptions.get('principalClaimName') ?? 'sub';
   const claims: Record<string, unknown> = {
     ...withPrefix(jaas, 'unsecuredLoginStringClaim_'),
     ...Object.fromEntries(numbers.map(([name, value]) => [name, Number(value)])),
     ...Object.fromEntries(lists.map(([name, value]) => [name, value.slice(1).split(value[0] ?? ',')])),
-    ...(own.has('principal') && { [principalClaim]: own.get('principal') }),
-    ...(own.has('scope') && { [own.get('scopeClaimName') ?? 'scope']: own.get('scope')!.split(',') }),
+    ...(librdkafkaOptions.has('principal') && { [principalClaim]: librdkafkaOptions.get('principal') }),
+    ...(librdkafkaOptions.has('scope') && {
+      [librdkafkaOptions.get('scopeClaimName') ?? 'scope']: librdkafkaOptions.get('scope')!.split(','),
+    }),
   };
   const user = claims[principalClaim];
   if (typeof user !== 'string')
@@ -142,7 +145,9 @@ function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
       `OAUTHBEARER needs ${endpoint}, or for an unsecured token unsecuredLoginStringClaim_sub in sasl.jaas.config`,
     );
   const lifetime = Number(
-    jaas.get('unsecuredLoginLifetimeSeconds') ?? own.get('lifeSeconds') ?? defaultLifetimeSeconds,
+    jaas.get('unsecuredLoginLifetimeSeconds') ??
+      librdkafkaOptions.get('lifeSeconds') ??
+      defaultLifetimeSeconds,
   );
   if (!(lifetime > 0))
     settings.refuse('the lifetime of an unsecured token must be a number of seconds above 0');
@@ -154,6 +159,9 @@ function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
     token,
     user,
     unusedOptions: [...jaas.keys()].filter((name) => !name.startsWith('unsecuredLogin')),
-    extensions: { ...withPrefix(jaas, 'unsecuredLoginExtension_'), ...withPrefix(own, 'extension_') },
+    extensions: {
+      ...withPrefix(jaas, 'unsecuredLoginExtension_'),
+      ...withPrefix(librdkafkaOptions, 'extension_'),
+    },
   };
 }

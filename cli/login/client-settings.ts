@@ -22,9 +22,12 @@ import { parseProperties } from '../../reference/storage/directories/properties-
 import { similarName } from '../../spec/protocol/similar-name.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
-const onlyOfLibrdkafka =
+const librdkafkaOnlySetting =
   /^(sasl\.(username|password|mechanisms)|sasl\.oauthbearer\.(method|config)|ssl\.(ca|key|certificate)\.(location|pem))$/;
-/** A line that is no setting may be part of a password or key, so only such names are shown. */
+/**
+ * Matches the name of a setting. Messages show only such names, because any other line may be part of a
+ * password or key.
+ */
 const settingName = /^[a-z]+(\.[a-z0-9]+)+$/;
 
 export class ClientSettings {
@@ -122,7 +125,7 @@ export class ClientSettings {
 function settingsAt(path: string): JavaSettings {
   const bytes = readSettingsBytes(path);
   const names = parseProperties(bytes.toString('latin1')).keys();
-  if (!names.some((name) => onlyOfLibrdkafka.test(name))) return javaSettings(path, bytes);
+  if (!names.some((name) => librdkafkaOnlySetting.test(name))) return javaSettings(path, bytes);
 
   const text = utf8Text(path, bytes);
   return { values: new Map([...parseProperties(text), ...unescapedSettings(text)]), notAscii: [] };

@@ -7,7 +7,6 @@ import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import type { AccessChoice } from './stated-access.ts';
 
-/** Defines the flag `--command-config`. */
 export const commandConfigOption = (): Option =>
   new Option(
     '--command-config <file>',

@@ -62,7 +62,6 @@ export async function runApplication(client: Client, application: Application): 
 /** Makes numbered values of these sizes. */
 const valuesOf = (name: string, sizes: readonly number[]): string[] =>
   sizes.map((size, number) => `${name}-${number}`.padEnd(size, '.'));
-/** Repeats a size `count` times. */
 const times = (count: number, size: number): number[] => Array(count).fill(size);
 /** The 62 values that the producing applications write. */
 const usualValues = (name: string): string[] =>
@@ -201,8 +200,8 @@ class ApplicationRun {
   }
 
   /**
-   * Checks that a second member takes a part of the partitions, and the others when the first member has
-   * left.
+   * Checks that a second member takes over some of the partitions, and the remaining ones when the first
+   * member has left.
    */
   async #rebalance(): Promise<void> {
     const first = this.#start();
@@ -226,11 +225,11 @@ class ApplicationRun {
       const shares = [first, second].map((member) => readBy(member, 'shared'));
       return shares.every((share) => share.length > 0) && new Set(shares.flat()).size === length;
     });
-    const ofFirst = readBy(first, 'shared').find(
+    const partitionOfFirst = readBy(first, 'shared').find(
       (partition) => !readBy(second, 'joining').includes(partition),
     );
-    if (ofFirst === undefined) throw new Broken('two members read the same partitions');
-    await this.#end(first, ofFirst);
-    await this.#end(second, ofFirst);
+    if (partitionOfFirst === undefined) throw new Broken('two members read the same partitions');
+    await this.#end(first, partitionOfFirst);
+    await this.#end(second, partitionOfFirst);
   }
 }

@@ -22,7 +22,6 @@ type Installer = (note: Note) => Command;
 const programs = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? 'programs/' : 'cli/real-clients/programs/', import.meta.url),
 );
-/** The path of a file in `programs`. */
 const program = (name: string): string => join(programs, name);
 
 /** Throws `SubjectUnavailable` unless this tool runs. */
@@ -31,8 +30,8 @@ function need(what: string, tool: string, ...args: readonly string[]): void {
 }
 
 /**
- * Installs into the cache, and makes sure that the program starts: with the argument `check` it only loads
- * its libraries.
+ * Installs a program into the cache, and makes sure that the program starts: with the argument `check` it
+ * only loads its libraries.
  */
 function installed(
   name: string,

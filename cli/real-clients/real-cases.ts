@@ -1,6 +1,7 @@
 /**
- * Defines the cases of `ktck smoke --real-clients`. They are those of the table of clients, but run the real
- * library in place of each emulated client that can be installed.
+ * Defines the cases of `ktck smoke --real-clients`. By default `ktck smoke` emulates the requests of each
+ * client library, with one case for each feature, such as groups. These cases run the real library instead,
+ * if it can be installed.
  *
  * Shape   if a real application fails, the emulated one runs too: it can name a missing version or the
  *         request that fails.
@@ -53,7 +54,7 @@ async function runReal(
 ): Promise<void> {
   const { client, topicName } = context;
   const emulator = new Emulator(facts, client);
-  // The runner deletes the topics whose names it has given.
+  // The admin application creates further topics. Asking for their names registers them for the cleanup.
   for (const suffix of ['new', 'emulated-new']) if (feature === 'admin') topicName(suffix);
   const { brokers } = await client.call('Metadata', client.version('Metadata', 9), { topics: [] });
   const server = brokers.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)[0];
@@ -71,8 +72,8 @@ async function runReal(
     throw real;
   }
   if (feature !== 'groups') return;
-  // Between real members a race decides whose SyncGroup is first, so they have shown only one of the two
-  // orders.
+  // The follower's SyncGroup may arrive before or after the leader's. Real members race, and so show only one
+  // order. So the emulation runs too, but only its check of the assignments (GRP-015) counts.
   await runFeature(emulator, feature, topicName('emulated')).catch((emulated: unknown) => {
     if (!(emulated instanceof Broken) || emulated.requirement === 'GRP-015') throw emulated;
   });

@@ -33,7 +33,6 @@ export class RunningProgram {
     });
   }
 
-  /** Sends the program SIGTERM. */
   askToEnd(): void {
     this.#child.kill('SIGTERM');
   }

@@ -45,20 +45,17 @@ export const migrates = ({ config }: ReferenceFlags): boolean =>
 /** Collects the values of a repeated flag that names paths. */
 export const paths = (path: string, before: string[] = []): string[] => [...before, path];
 
-/** Parses the value of `--release`. */
 export function releaseName(text: string): ReleaseName {
   const release = releasesByName.get(text);
   if (release === undefined) throw new InvalidArgumentError('Use 4.3 or 3.9.');
   return release;
 }
 
-/** Parses a flag's value as a whole number that is not negative. */
 export function wholeNumber(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
   return Number(text);
 }
 
-/** Parses a flag's value as a port. */
 export function portNumber(text: string): number {
   const port = wholeNumber(text);
   if (port > 65_535) throw new InvalidArgumentError('A port is at most 65535.');
@@ -73,7 +70,6 @@ export function addresses(text: string, before: readonly ControllerAddress[] = [
   return [...before, { id: Number(id), host, port: portNumber(port) }];
 }
 
-/** Parses a flag's value as a cluster id. */
 export function clusterId(text: string): string {
   if (!/^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/.test(text)) {
     throw new InvalidArgumentError('It must be 22 characters of base64url that do not begin with a hyphen.');

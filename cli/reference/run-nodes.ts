@@ -95,11 +95,11 @@ async function runChildren(flags: ReferenceFlags): Promise<End> {
       runCluster(layout, { ...options, shared: ['--release', release, ...args] }, write),
     );
   }
-  const { 'broker.id': _, ...ofAll } = config; // Each broker checks its id.
+  const { 'broker.id': _, ...sharedConfig } = config; // Each broker checks its id.
   const options = {
     ...place,
     command: [...thisCommand(), '--mode', 'zk'],
-    config: parseClusterConfig(ofAll, '3.9.2'),
+    config: parseClusterConfig(sharedConfig, '3.9.2'),
   };
   const layout = clusterLayout({ brokers, hasZooKeeper: true });
   return await withSettingArgs({ ...flags, config: { ...QUICK_STOP, ...config } }, (shared) =>
@@ -125,7 +125,6 @@ async function withSettingArgs(
   }
 }
 
-/** Writes to standard output. */
 const write = (line: string): void => void process.stdout.write(line);
 /** The command line that starts `ktck reference` as this process was started. */
 const thisCommand = (): string[] => [process.execPath, ...process.execArgv, process.argv[1]!, 'reference'];

@@ -2,8 +2,8 @@
  * Chooses what `ktck repro` shows in a terminal. A test may make thousands of checks, so this file picks the
  * few that say most, each with the exchange (a request and its response) that it has examined.
  *
- * Shape   a failed check names its exchange. One that has passed does not, so it gets the last response
- *         before it, or a slightly earlier one that has the error it has seen.
+ * Shape   a failed check names its exchange. A passed check does not, so it is shown with the last response
+ *         before it. If it has seen an error code, a slightly earlier response with that code is preferred.
  */
 
 import type { Observation } from '../../conformance/driver/checks/expectations.ts';

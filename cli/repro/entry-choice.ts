@@ -1,6 +1,6 @@
 /**
  * Finds the test, the seed and the subject with which a command such as `ktck repro 7` repeats an entry of a
- * report.
+ * report: one numbered cause of failures.
  *
  * Errors  `CommandError` 64 for an entry that has no test, or whose case is not loaded.
  */
@@ -27,6 +27,7 @@ export function entryChoice(
 ): EntryChoice {
   const entries = entriesIn(report);
   const { sample, cells, title, hint = '' } = entryAt(number, entries);
+  // An entry has a sample of its failed tests, or else cells of the table of client libraries.
   const select = sample ? testsToRepeat(sample.result) : cells.slice(0, 1).map(patternOfCell);
   if (select.length === 0)
     throw new CommandError(

@@ -50,7 +50,10 @@ export function javaProgram(bugId: string): JavaProgram | undefined {
 }
 
 export interface ProgramRun {
-  /** `failed` means that the control had a wrong result, or that the program did not reach its end. */
+  /**
+   * `failed` means that the control experiment, which should not show the bug, had a wrong result, or that
+   * the program did not reach its end.
+   */
   readonly outcome: 'reproduced' | 'not reproduced' | 'failed';
   readonly output: string;
 }

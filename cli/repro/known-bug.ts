@@ -105,8 +105,8 @@ export async function runBug(bug: BugEntry, request: Omit<RunRequest, 'selection
         }
       : tested;
 
-  const ofRun = `## This run\nThe subject was \`${request.address}\`. ${resultText(bug, run)}`;
-  const parts = [`# ${bugTitle(bug)}`, entryMarkdown(bug), ofRun, contents];
+  const runSection = `## This run\nThe subject was \`${request.address}\`. ${resultText(bug, run)}`;
+  const parts = [`# ${bugTitle(bug)}`, entryMarkdown(bug), runSection, contents];
   writeFileSync(join(out, 'README.md'), `${parts.join('\n\n')}\n`);
   return withBugsCounted(run);
 }

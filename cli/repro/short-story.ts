@@ -14,7 +14,10 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { marksOfRequirement, placeOf } from '../explain/code-lines.ts';
 import type { CheckedAttempt, ShownCheck, ShownExchange } from './checked-exchanges.ts';
 
-/** The lines that all requests share, and as many for the responses. Each gets at least one. */
+/**
+ * The number of screen lines for all shown requests together. The responses get as many. Each request gets at
+ * least one line.
+ */
 const requestLines = 9;
 const shownRequirements = 5;
 const shownLogLines = 10;

@@ -32,6 +32,8 @@ const emptySegment = defineCase({
   destructive: true,
 
   async run(context) {
+    // Write three large records, each of which gets its own segment. Kill a follower, and empty its last two
+    // segments. After it has rejoined the ISR and become leader, it must have all three records.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     const replicas = cluster.nodes.slice(0, 3);
@@ -65,7 +67,7 @@ const emptySegment = defineCase({
   },
 });
 
-/** Their product is the number of records that the coordinator loads. */
+/** `commits` times `offsetsInCommit` is the number of records that the coordinator loads. */
 const commits = 100;
 const offsetsInCommit = 3_000;
 
@@ -77,6 +79,9 @@ const loadingCoordinator = defineCase({
   apis: { ...offsetApis, SyncGroup: 0 },
   destructive: true,
 
+  // Commit many offsets and restart the coordinator. While it loads them, send SyncGroup for an unknown
+  // member again and again. Until UNKNOWN_MEMBER_ID comes, each error must be one that clients expect during
+  // a fault.
   async run({ client, cluster, expect, topicName }) {
     const topic = topicName();
     const group = topicName('group');

@@ -38,15 +38,16 @@ export interface ChosenCases<Case> {
 }
 
 /**
- * Divides the cases into steps: first those that no earlier run has begun, and then each set of `postponed`.
+ * Orders the cases for `--continue` in steps: first those that no earlier run has begun, and then each set of
+ * `postponed`.
  */
 export function inSteps<Case extends CaseFacts>(
   cases: readonly Case[],
   postponed: readonly ReadonlySet<string>[] = [],
 ): [first: Case[], ...later: Case[][]] {
   const stepOf = ({ id }: Case): number => postponed.findIndex((ids) => ids.has(id));
-  const ofStep = (step: number): Case[] => cases.filter((each) => stepOf(each) === step);
-  return [ofStep(-1), ...postponed.map((_, step) => ofStep(step))];
+  const casesInStep = (step: number): Case[] => cases.filter((each) => stepOf(each) === step);
+  return [casesInStep(-1), ...postponed.map((_, step) => casesInStep(step))];
 }
 
 /** Selects the cases of a run by its selection, `--quick` and its shard. */

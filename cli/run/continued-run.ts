@@ -46,8 +46,8 @@ type AnyCase = CaseFacts & Pick<CaseDefinition, 'axes'>;
 
 const withoutFailure: readonly Verdict[] = ['pass', 'warn', 'inapplicable', 'untestable'];
 /**
- * The sets of verdicts whose cases do not run again. A released product would fail again, so its failures
- * stay too.
+ * The verdicts that are called settled here: their cases do not run again. A released product cannot have
+ * been fixed meanwhile, so `ofReleased` includes failures.
  */
 export const settledVerdicts = {
   withoutFailure,
@@ -87,7 +87,7 @@ export async function continuedRun(
   const { selection, strict = false } = request;
   const selected = chosenCases(all, request).cases;
   const restart = earlier.cases.find(({ caseId }) => caseId === restartTest);
-  // Only a run of the cases that wrote its data repeats the restart.
+  // The final restart reads back the data that other cases wrote. To repeat it, those cases must run again.
   const writers = restart && !settled.includes(restart.verdict) ? (restart.writers ?? []).map(idOf) : [];
   const kept = new Set(
     selected
@@ -164,8 +164,8 @@ function sourceOf(path: string, out: string): { readonly folder: string; readonl
 }
 
 /**
- * Returns the sets of cases to postpone: those that ran in part, and last those that were tried. `undefined`
- * if all are alike.
+ * Returns the sets of cases that run after the untouched ones: first those that ran in part, and last those
+ * that failed or did not finish. It returns `undefined` if all open cases are in the same group.
  */
 function stepsOf(
   { summary }: Report,

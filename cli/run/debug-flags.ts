@@ -20,7 +20,6 @@ export interface DebugFlags {
   readonly hold?: boolean | undefined;
 }
 
-/** Adds the flags `--keep-data` and `--hold`. */
 export const addDebugFlags = (command: Command): Command =>
   command
     .option('--keep-data <dir>', 'after a failure, copy the data directories of the nodes into this folder')

@@ -16,7 +16,7 @@ import { copyData, holdCluster } from './debug-flags.ts';
 import type { RunRequest } from './run-request.ts';
 import type { StopSignal } from './stop-signal.ts';
 
-/** The number of copies after which only lost records are worth the disk space. */
+/** After this many copies, the data directories are only copied if records were lost, to save disk space. */
 const mostCopies = 10;
 
 export class DebuggedRun {

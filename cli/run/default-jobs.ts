@@ -9,7 +9,7 @@ import type { Subject } from '../../conformance/driver/subject/subject.ts';
 
 /** Memory of one broker that a case may need for itself. */
 const brokerBytes = 512 * 1024 * 1024;
-/** Most cases wait most of the time: for a timer, for a start, for the end of a session. */
+/** Several cases share a core, because they mostly wait: for a timer, a start, or the end of a session. */
 const casesPerCore = 4;
 /** A broker that serves all cases alone must not be overloaded by them. */
 const mostOnOneCluster = 8;

@@ -38,7 +38,10 @@ export interface Fuzzed {
 }
 
 const failed = 1;
-/** The exit code of a known failure that did not occur, which says nothing about one seed. */
+/**
+ * The exit code of a run in which a known failure did not occur. It is ignored, because not every seed causes
+ * that failure.
+ */
 const knownFailureGone = 3;
 
 /** Returns the seed of a run. The shards take the seeds in turn. */

@@ -11,7 +11,8 @@ import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts
 export const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /**
- * Whether a later run of the test must be judged together with this result. No pass clears a wrong answer.
+ * Whether a later run of the test must be judged together with this result. That includes a wrong answer of
+ * the broker, which a later pass does not cancel.
  */
 export const isUnsettled = (result: CaseResult): boolean =>
   hasFailed(result) ||

@@ -17,6 +17,7 @@ import {
   withoutFlags,
 } from '../../conformance/runner/command-line.ts';
 
+/** Exit codes of `ktck run`. */
 const [failed, undecided, knownFailureGone] = [1, 2, 3];
 
 /**
@@ -28,8 +29,8 @@ const line = (command: string, purpose: string): string => `${command}  # ${purp
 const selecting = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
 
 /**
- * Returns the most useful command after this run. `failures` are the entries that have decided its exit
- * code, and `folder` has its report.
+ * Returns the most useful command after this run. `failures` are the entries of the report (its causes of
+ * failures) that have decided its exit code, and `folder` has its report.
  */
 export function nextCommand(report: Report, failures: readonly Entry[], folder: string): string | undefined {
   const { header, summary } = report;
@@ -62,7 +63,10 @@ export function nextCommand(report: Report, failures: readonly Entry[], folder: 
   return commands.find((command): command is string => !!command);
 }
 
-/** Proposes the tests that can close a gap which has left the run undecided. It has no entry. */
+/**
+ * Proposes the command for a run that is undecided only because a part of a test did not run or could not be
+ * decided. The report has no entry for that.
+ */
 function afterGap({ header, cases }: Report): string | undefined {
   const { argv } = header.invocation;
   const open = cases.find((result) => openProblemsOf(result).some(({ kind }) => kind !== 'fixed'));

@@ -1,6 +1,6 @@
 /**
- * Looks up the entries of a report by their numbers, for `ktck list failures`, `ktck explain 7` and `ktck
- * repro 7`.
+ * Looks up the entries of a report (its causes of failures) by their numbers, for `ktck list failures`, `ktck
+ * explain 7` and `ktck repro 7`.
  *
  * Errors  `CommandError` 64 for a number without an entry, and 65 if there is no report.
  */

@@ -1,7 +1,8 @@
 /**
  * A run replaces the report in its folder, even if it tests less than the run before it. So that `ktck
  * verify` still finds the earlier failures, this file keeps them in that folder until a later run has decided
- * them.
+ * them. Until then they are called open. `openIn(report, later)` reduces a report to the failures that
+ * `later` leaves open.
  *
  * Shape   a list of reports, the newest first, each with only its open failures.
  * Errors  `CommandError` 64 if the file cannot be written, and 65 if `readOpenFailures` finds it damaged.

@@ -33,9 +33,9 @@ export interface Load {
 }
 
 /**
- * Returns the share of its processors that the run uses. It may take those that others leave, or half of
- * them. On an overloaded machine nodes get little CPU time however much they need, so there the run may take
- * as much as one thread on each processor gets.
+ * Returns how much of its allowance of processors the run uses. The allowance is the processors that other
+ * processes leave idle, but at least half of all. On an overloaded machine nodes get little CPU time however
+ * much they need, so there that minimum shrinks to the share of one thread on each processor.
  */
 export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));

@@ -20,7 +20,6 @@ import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Mode } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 
-/** One way to run the reference broker. */
 interface Variant {
   readonly address: string;
   readonly release: string;
@@ -33,6 +32,7 @@ const variants: readonly Variant[] = [
   { address: 'builtin:reference?mode=zk', release: '3.9.2', mode: 'zk' },
 ];
 
+/** A variant with the cases that run on it. */
 type Share = Variant & { readonly cases: readonly CaseDefinition[] };
 
 /**
@@ -44,7 +44,7 @@ export async function runInVariants(
   opening: AdapterOptions,
   forRelease: (cases: readonly CaseDefinition[], release: string) => readonly CaseDefinition[],
 ): Promise<RunOutcome> {
-  // Each variant has its own restart, and the report gets them as one.
+  // Each variant ends with a test that restarts the cluster. The report gets these as one result, at the end.
   const judged = (result: CaseResult): void => {
     if (result.caseId !== restartTest) given.listener.judged(result);
   };

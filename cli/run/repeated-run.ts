@@ -1,6 +1,7 @@
 /**
- * Performs the runs of `ktck verify`. The first one has the quickest test of each entry. One pass does not
- * prove the fix of a race, so further runs follow for the entries that are not decided yet.
+ * Performs the runs of `ktck verify`. An entry is one cause of failures in a report. The first run has the
+ * quickest test of each entry. One pass does not prove the fix of a race, so further runs follow for the
+ * entries that are not decided yet.
  *
  * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
  */
@@ -34,7 +35,7 @@ export async function verifyingRun(
   const common = {
     ...request,
     isPart: true,
-    // A loss at the restart is another failure, unless an entry is about it.
+    // The final restart, which reads back all data, only runs if one of the entries is about it.
     skipsRestarts: !entries.some(({ cases }) => cases.some(({ id }) => id === restartTest)),
     leastRounds: roundsOf(entries),
     outputFile: outputFilesIn(reportPath(request)),

@@ -19,10 +19,10 @@ import { type ReportRequest, RunReport, reportPath, type SubjectRun } from './ru
  * these.
  */
 const deepest = 4;
+/** The evidence of a finding has this many bytes before and after it, and at most `mostBytes` in all. */
 const aroundBytes = 32;
 const mostBytes = 512;
 
-/** Inspects the directory and writes the report. */
 export function runOnDirectory(request: ReportRequest, claims: Claims, seed: number): SubjectRun {
   const path = request.address.replace(/^dir:/, '');
   refuseInside(reportPath(request), path, '--out');

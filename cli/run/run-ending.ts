@@ -1,5 +1,6 @@
 /**
- * Formats what a run prints at its end: the worst entries, the changes since the baseline, and the summary.
+ * Formats what a run prints at its end: the worst entries (causes of failures), the changes since the
+ * baseline, and the summary.
  */
 
 import type { Report, Summary } from '../../conformance/judging/report.ts';
@@ -44,7 +45,6 @@ interface EndingOptions {
 
 const shownEntries = 5;
 
-/** Formats what a run prints at its end. */
 export function endingText(run: SubjectRun, screen: Screen, options: EndingOptions = {}): string {
   if (run.report === undefined) return totalLines(run, screen);
   // A command may have decided on another exit code than the report has.
@@ -91,7 +91,7 @@ function worstEntries(report: Report, entries: readonly Entry[], folder: string,
 
 /**
  * Whether an entry is a change since the baseline. A baseline records no warnings, and no API that a client
- * misses.
+ * library needs and the broker lacks (the verdict `breaks`).
  */
 const isChange = ({ isListed, verdict }: Entry): boolean =>
   !isListed && verdict !== 'warn' && verdict !== 'breaks';
@@ -171,13 +171,13 @@ const leadOf = (label: string): string => `  ${label.padEnd(10)}`;
 /** Collects the rows that only the terminal has, by their labels. */
 function remarksOn(report: Report, { earlier, verbose }: EndingOptions): Labelled {
   const { cases, summary, header, footer } = report;
-  const isOfBroker = !isOfLibrary(report) && !cases.some(({ surface }) => surface === 'client');
+  const testsBroker = !isOfLibrary(report) && !cases.some(({ surface }) => surface === 'client');
   const flaky = cases.filter(isFlaky).map(({ caseId, axes }) => caseName(caseId, axes));
   return {
     Injected: verbose && summary.faults && faultsText(summary.faults),
     Limits: summary.faultLimits,
     // The few tests of a library or client are skipped for reasons that its adapter can remove.
-    Skipped: !isOfBroker && skipLines(cases),
+    Skipped: !testsBroker && skipLines(cases),
     Flaky: flaky.length > 0 && `passed only when repeated: ${someOf(flaky)}`,
     Release: derivationText(header.subject) ?? derivationAdvice(report),
     Cleanup:

@@ -37,7 +37,7 @@ export async function runOnClient(
   const { address, selection, progress, budget, cluster, durations = recordedDurations } = request;
   const { seed, timeoutScale = 1 } = opening;
   const { cases: selected, facts } = chosenCases(clientCases, request);
-  // A sweep takes every job for minutes, so the short cases come first.
+  // A long case can occupy every job for minutes, so with a time budget the short cases come first.
   const ranked = budget
     ? mostRequirementsFirst(selected, ({ id, limitMs }) => limitMs ?? durations.of(id))
     : selected;

@@ -64,7 +64,6 @@ export interface SubjectRun {
   readonly exitCode: number;
 }
 
-/** Returns the folder to which the report is written. */
 export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'address'>): string =>
   out ?? defaultFolder(address);
 
@@ -123,7 +122,6 @@ export function copyReport(
   return writeReport(path, { ...outcome, header: report.header }, options);
 }
 
-/** The report of one run. */
 export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
@@ -138,12 +136,10 @@ export class RunReport {
     this.folder = openReportFolder(reportPath(request));
   }
 
-  /** Whether the report has its header. */
   get isOpened(): boolean {
     return this.#header !== undefined;
   }
 
-  /** Writes the header. */
   opened(
     subject: SubjectFacts,
     suite: readonly CaseOutline[],

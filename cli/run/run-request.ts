@@ -45,7 +45,7 @@ export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
   readonly evidence?: 'failures' | 'all';
   /** Whether a case runs only with the first value of each parameter. */
   readonly briefly?: boolean | ((caseId: string) => boolean);
-  /** Long cases run in their short forms. */
+  /** Whether cases that have a shorter variant run that variant. */
   readonly hasShortForms?: boolean;
   /** No case with random steps is cut short for lack of time. */
   readonly hasWholeForms?: boolean;

@@ -70,8 +70,8 @@ export function claimsOf(
 ): Claims {
   const { address } = request;
   const known = /^(apache-kafka@|builtin:reference|builtin:mutant\/|reference-process|dir:)/.test(address);
-  const ofBrokers = known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const);
-  const profiles = request.profiles ?? (isClientAddress(address) ? (['client'] as const) : ofBrokers);
+  const brokerProfiles = known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const);
+  const profiles = request.profiles ?? (isClientAddress(address) ? (['client'] as const) : brokerProfiles);
   const apache = parseApacheAddress(address);
   const named = typeof apache === 'string' ? undefined : apache;
   const isNamedZk = named?.mode === 'zk' || named?.mode === 'mixed' || address.endsWith('?mode=zk');
@@ -82,7 +82,8 @@ export function claimsOf(
 }
 
 /**
- * After an interruption, the time for a build or a first start, and for tests to clean up and nodes to stop.
+ * How long a run may go on after an interruption: while the subject is still being built or started, and
+ * later, when tests clean up and nodes stop.
  */
 const [startGraceMs, stopGraceMs] = [1_000, 10_000];
 
@@ -320,7 +321,7 @@ function listenerOf(
     detail: (line) => progress.detail(line),
     keepEvidence: (judged) => {
       const { scenarios = [] } = judged.executed;
-      // A case fails if the run is interrupted under it.
+      // An interruption makes the running case fail, so its scenario is not worth saving.
       for (const scenario of request.signal?.aborted ? [] : scenarios) report.keepScenario(scenario);
       return [
         ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),

@@ -13,7 +13,6 @@ export interface SelectionFlags {
   level?: Level[];
 }
 
-/** Adds the flags that choose cases. */
 export function addSelection(command: Command): Command {
   return command
     .option(
@@ -45,7 +44,6 @@ function refuseEmptySelect(command: Command): void {
     );
 }
 
-/** Makes a selection of the flags. */
 export const selectionOf = (flags: SelectionFlags): Selection => ({
   select: flags.select,
   skip: flags.skip,

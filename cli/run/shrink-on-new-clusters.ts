@@ -1,7 +1,7 @@
 /**
- * Shrinks the scenario of a failure that may have damaged the whole cluster. The usual shrinking tries
- * shorter scenarios on new topics of the same cluster, which proves nothing then. So here each shorter
- * scenario gets a new cluster.
+ * Shrinks the scenario (the random steps) of a failure that may have damaged the whole cluster. The usual
+ * shrinking tries shorter scenarios on new topics of the same cluster, which proves nothing then. So here
+ * each shorter scenario gets a new cluster.
  *
  * Shape   each attempt is a run of its own, as with `--cases`. A shorter scenario is saved at once, so an
  *         interruption keeps it.
@@ -73,7 +73,7 @@ async function shrink(
   const tried = new Set(['']);
   const stillFails = async (part: readonly Step[]): Promise<boolean> => {
     const changes = changesOf(smallest, part);
-    // A value that the failure has needed once is not tried again after each other change.
+    // A change of values that was tried once is not tried again after each other change.
     const key = changes ?? JSON.stringify(part);
     if (tried.has(key) || left-- <= 0) return false;
     tried.add(key);
@@ -118,7 +118,7 @@ export async function shrinkOnNewClusters(
     const { steps = [] } = (scenarios.findLast((each) => each.model === model.name) ??
       {}) as Partial<Scenario>;
     if (!isNew || steps.length < 2) continue;
-    // The failure stands, whatever ends an attempt.
+    // An error while shrinking must not hide the failure that was found.
     await shrink(request, folder, model, steps).catch((error: Error) =>
       request.progress.note(`Shrinking has ended: ${error.message}`),
     );

@@ -1,6 +1,7 @@
 /**
- * Delays the interruption of a soak until the test under way has read back what was acknowledged. A soak has
- * one long test, so cutting that off would lose all that the pass has done.
+ * Delays the interruption of a soak until the test under way has read back what was acknowledged. A soak runs
+ * in passes, each with a long test that checks its records at the end. Cutting that test off would lose all
+ * that the pass has done.
  *
  * Units   real milliseconds.
  */
@@ -52,7 +53,7 @@ export class PassProgress extends Progress {
     if (this.interruption.aborted) this.#stop.abort();
   }
 
-  /** Also leaves the interruption to the next pass. */
+  /** Also stops listening for the interruption, which the next pass then handles. */
   override end(): void {
     super.end();
     this.interruption.removeEventListener('abort', this.#interrupted);

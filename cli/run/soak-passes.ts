@@ -1,6 +1,7 @@
 /**
- * Divides a long soak into passes, because the records of hours would not fit into memory. Each pass is an
- * ordinary run with a seed of its own. It has rounds of quick faults, a steady load with kills, or both.
+ * Divides a long run of `ktck soak`, which injects faults while clients write, into passes, because the
+ * records of hours would not fit into memory. Each pass is an ordinary run with a seed of its own. It has
+ * rounds of quick faults, a steady load with kills, or both.
  *
  * Shape   the report's folder has the last pass that has a result, and `passes` in it the earlier ones.
  * Units   real milliseconds.
@@ -36,7 +37,7 @@ export interface SoakPlan {
   readonly record: ((operation: Operation) => void) | undefined;
 }
 
-/** The part of a pass that a load gets beside the rounds. */
+/** The share of a pass's time for the steady load, if the pass also has rounds of faults. */
 const shareOfLoad = 0.2;
 const longestPassMs = 600_000;
 /** A shorter pass would only start and stop its clusters. */
@@ -93,7 +94,6 @@ function limited(
 
 const passesFolder = (folder: string): string => join(folder, 'passes');
 
-/** Removes the reports of the passes of an earlier soak. */
 function discardPasses(folder: string): void {
   const passes = passesFolder(folder);
   if (!existsSync(passes)) return;
@@ -170,7 +170,8 @@ export async function* soakPasses(
 
     const done = run.report?.cases.find(({ caseId }) => caseId === loaded.id)?.vacuity.got;
     rounds -= roundsNow;
-    // A load that has ended at a known failure would do so again and again.
+    // `done` has the counters of the load. If it ended at a known failure before it counted anything,
+    // subtract the planned numbers, or it would be repeated for ever.
     kills -= done?.rounds || load.faults;
     records -= done?.records || load.records;
     const isDone = rounds <= 0 && kills <= 0 && records <= 0;

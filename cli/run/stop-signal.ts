@@ -44,6 +44,7 @@ export function stopSignal(interruption: AbortSignal | undefined, budgetMs: numb
 
 /** However short the budget is, a quick start leads to a report. */
 const leastStartMs = 10_000;
+/** The exit code of an undecided run. */
 const undecided = 2;
 
 /** Waits for work that begins with the start of a cluster. Throws if the budget ends before `hasStarted`. */

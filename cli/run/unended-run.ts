@@ -2,9 +2,9 @@
  * Rebuilds the report of a run that was killed, from the events that it had written by then, so that
  * `--continue` and `ktck verify` can use its results.
  *
- * Shape   a line that was not written whole is left out. A finished run has its `report.json` instead. A
- *         continuation, and a later pass of a soak, write to a folder below the report that they will
- *         replace.
+ * Shape   a line that was not written whole is left out. A finished run has its `report.json` instead. A run
+ *         with `--continue`, and a later pass of `ktck soak`, write their results, called the rest, to a
+ *         folder below the report that they will replace.
  * Errors  `undefined` if the run was killed before its subject had answered.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
@@ -71,7 +71,7 @@ export function withRest(earlier: Report, rest: Report | undefined): Report {
   const isLater = rest && rest.header.runId !== runId && rest.header.startedAt > startedAt;
   if (!isLater || subjectDifference(rest.header, earlier.header) !== undefined) return earlier;
 
-  // `merged` joins the restarts.
+  // The test of the final restart does not count as repeated: `merged` joins its results from both runs.
   const repeated = new Set(rest.cases.filter(({ caseId }) => caseId !== restartTest).map(testNameOf));
   const kept = earlier.cases.filter((each) => !repeated.has(testNameOf(each)));
   const unsettled = earlier.cases.filter((each) => repeated.has(testNameOf(each)) && isUnsettled(each));

@@ -1,6 +1,7 @@
 /**
- * Finds the entries that the arguments of `ktck verify` name. It searches the reports of the subject, and the
- * failures of earlier runs that no later run has decided.
+ * Finds the entries that the arguments of `ktck verify` name. An entry is one cause of failures in a report,
+ * with the tests that show it. It searches the reports of the subject, and the failures of earlier runs that
+ * no later run has decided.
  *
  * Errors  `CommandError` 64 for a name without an entry, and 65 if the subject has no report.
  */

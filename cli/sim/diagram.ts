@@ -36,7 +36,7 @@ const QUIET = new Set([
   'OffsetFetch',
   'ping',
 ]);
-/** A response to Fetch without records is smaller. */
+/** A Fetch response below this size is taken to have no records. */
 const EMPTY_FETCH_BYTES = 120;
 
 const STYLE = `text{font:11px sans-serif;fill:#444}.title{font-size:14px}.node{font-weight:bold}.lane{stroke:#999}svg{background:#fff}

@@ -76,6 +76,7 @@ function scripted(fault: PlannedFault, nodes: readonly number[]): ScriptedFault[
 
 /** Lists the kinds of faults of the plan that cannot be injected into processes, each with its number. */
 export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readonly PlannedFault[]): string[] {
+  // In the simulation all clients share one node, whose number follows those of the cluster.
   const clients = brokers + controllers + 1;
   const isAtClients = (link: string): boolean => link.split('→').includes(String(clients));
   const whys: [string, (fault: PlannedFault) => boolean][] = [

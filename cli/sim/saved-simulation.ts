@@ -27,7 +27,6 @@ export interface SavedSimulation {
 /** How much of the time before the violation is drawn. */
 const drawnMs = 1_500;
 
-/** Reads and validates a saved simulation. */
 export function readSimulation(path: string): SavedSimulation {
   const refuse = (why: string): CommandError =>
     new CommandError(

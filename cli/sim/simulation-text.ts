@@ -90,7 +90,7 @@ export function missingIn(
     ...(mode === 'migration' ? (['powerFailures'] as const) : []),
     ...(isTiered ? (['localDeletions', 'remoteReads'] as const) : []),
     ...(isSecured ? (['refusals'] as const) : []),
-    // Only some seeds have a late start.
+    // The fault `start`, a broker that starts late, occurs only with some seeds, so it is not required.
     ...kinds.filter((kind) => kind !== 'start').flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
   ]);
   return [...wanted]
@@ -109,7 +109,6 @@ export function coverageText(coverage: StateCoverage): string {
   return `Transitions of the state tables:\n${lines.join('\n')}`;
 }
 
-/** Adds up the counts of two simulations. */
 export const sumOf = (one: Counts, other: Counts): Counts =>
   Object.fromEntries(
     Object.entries(other).map(([name, count]) => [name, count + one[name as CountName]]),

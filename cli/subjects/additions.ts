@@ -157,11 +157,11 @@ const features: readonly Addition[] = [
   },
 ];
 
-const ofProxies: readonly Capability[] = ['kill', 'pause', 'wipe', 'sasl', 'tls', 'accounts'];
+const proxyCapabilities: readonly Capability[] = ['kill', 'pause', 'wipe', 'sasl', 'tls', 'accounts'];
 
 /** Whether an addition is possible for a proxy, whose subject file cannot change the brokers behind it. */
 const suitsProxy = ({ capabilities = [], facts }: Addition): boolean =>
-  facts === undefined && capabilities.every((each) => ofProxies.includes(each));
+  facts === undefined && capabilities.every((each) => proxyCapabilities.includes(each));
 
 /** Whether the subject offers faults at one address in front of its nodes. */
 const hasOneAddress = ({ offeredFaults = [] }: Subject): boolean =>
@@ -183,7 +183,10 @@ function checksOf(suite: readonly CaseOutline[], subject: Subject, claims: Claim
     .filter((id) => isEnforced(requirements[id], claims));
 }
 
-/** Whether the case can run. Most cases of a small subject lack something, which is the cheaper test. */
+/**
+ * Whether the case can run. It first looks for a missing capability, which is quicker and rules out most
+ * cases.
+ */
 const canRun = (outline: CaseOutline, subject: Subject, claims: Claims): boolean =>
   lackOfEveryForm(outline, subject) === undefined &&
   refusalOf(outline, subject, { ...claims, allowCrash: false }) === undefined;
@@ -205,7 +208,8 @@ export function stepsFor(suite: readonly CaseOutline[], subject: Subject, claims
     .map(({ addition, cost }) => {
       const extended = extendedBy(subject, addition);
       const claimed = { ...claims, profiles: claims.profiles.concat(addition.profile ?? []) };
-      // Only a profile changes the checks of the cases that lack nothing.
+      // A new profile changes which requirements count in all cases. Any other addition only matters for the
+      // cases that could not run so far.
       const after = addition.profile
         ? checksOf(suite, extended, claimed)
         : before.concat(checksOf(lacking, extended, claims));

@@ -38,7 +38,6 @@ interface CompletedBroker {
  */
 const defaultMaxWaitMs = 30_000;
 
-/** Adds the flags `--derived-from` and `--max-wait`. */
 export const addBrokerFlags = (command: Command): Command =>
   command
     .option(
@@ -52,7 +51,6 @@ export const addBrokerFlags = (command: Command): Command =>
       duration,
     );
 
-/** Parses the value of `--derived-from`. */
 function checkedDerivation(value: string): string {
   const error = derivationError(value);
   if (error !== undefined) throw new InvalidArgumentError(error);
@@ -91,7 +89,8 @@ export async function completedBroker(
   const session = await openSession(subject, nodes, deadlinesOf(subject.clock, timeoutScale, 0), release);
   return {
     subject: needsWaits ? await withDescribedWaits(session, maxWait ?? defaultMaxWaitMs, progress) : subject,
-    // A broker without the bugs of a release still follows its rules.
+    // Even with `--derived-from none`, the broker is tested by the rules of the release whose API versions it
+    // advertises.
     release: stated ?? releaseAdvertising(session.advertised),
   };
 }

@@ -16,7 +16,6 @@ import type { SubjectFile } from './subject-keys.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
 import { type AnySubject, anyAdapterFor, isLibraryAddress } from './subjects.ts';
 
-/** A subject file, with its path. */
 export interface Described {
   readonly path: string;
   readonly file: SubjectFile;
@@ -66,7 +65,7 @@ export async function chosenAdapter(choice: Choice): Promise<Chosen> {
 }
 
 /** The settings that have an effect only where the runner starts the nodes by the file. */
-const ofStartedNodes = [
+const keysForStartedNodes = [
   'launch',
   'commands',
   'services',
@@ -75,7 +74,7 @@ const ofStartedNodes = [
   'control',
   'config',
 ] as const;
-const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits', 'derivedFrom'] as const;
+const keysForBrokers = [...keysForStartedNodes, 'topology', 'limits', 'waits', 'derivedFrom'] as const;
 
 /** Chooses the adapter and the address, and names the keys of the subject file that they do not use. */
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
@@ -87,7 +86,7 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
       scheme,
       open: async (address, options) => await open(fullAddress(address), options),
     };
-    return { address: choice.address ?? scheme, adapter, unused: ofStartedNodes };
+    return { address: choice.address ?? scheme, adapter, unused: keysForStartedNodes };
   }
   const address = choice.address ?? (described && `${fileScheme}${described.path}`);
   if (address === undefined) {
@@ -112,11 +111,11 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
     const { launchAdapter } = await import('../../adapters/launch/launch-adapter.ts');
     return { address, adapter: launchAdapter(launch), unused: [] };
   }
-  if (isLibraryAddress(address)) return { address, adapter, unused: ofBrokers };
+  if (isLibraryAddress(address)) return { address, adapter, unused: keysForBrokers };
   return {
     address,
     adapter,
-    unused: address.startsWith('tcp:') ? [...ofStartedNodes, 'topology'] : ofStartedNodes,
+    unused: address.startsWith('tcp:') ? [...keysForStartedNodes, 'topology'] : keysForStartedNodes,
   };
 }
 

@@ -16,6 +16,7 @@ export function withPublicAddresses(program: Command, argv: readonly string[]): 
   return argv.map((word, at) => {
     const [, flag = '', value = ''] = /^(--[\w-]+=)?(.*)$/s.exec(word)!;
     const isOfFlag = flag !== '' || options.some(({ long, required }) => required && long === argv[at - 1]);
+    // With `--adapter`, any positional argument is an address in that adapter's own syntax.
     const isAddress = hasCommand(value) || (hasAdapter && at > 2 && !isOfFlag);
     return isAddress ? flag + publicAddress(value) : word;
   });

@@ -7,7 +7,10 @@
  */
 import { kafkaReleases, newestRelease } from '../../spec/protocol/releases.ts';
 
-/** The first and the last minor version of each major version. */
+/**
+ * The first and the last minor version of each major version, which is the index: 0.7 to 0.11, 1.0 to 1.1,
+ * and so on.
+ */
 const minorVersions: readonly (readonly [first: number, last: number])[] = [
   [7, 11],
   [0, 1],

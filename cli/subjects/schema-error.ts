@@ -26,8 +26,8 @@ export function schemaError(error: ErrorObject): SettingError {
     return { place, reason: `${key} is not a known key${hint}` };
   }
 
-  const ofFlag = errorsOfFlags[key]?.(String(data));
-  if (ofFlag !== undefined) return { place, reason: `${key} is invalid. ${ofFlag.slice(0, -1)}` };
+  const flagError = errorsOfFlags[key]?.(String(data));
+  if (flagError !== undefined) return { place, reason: `${key} is invalid. ${flagError.slice(0, -1)}` };
   return { place, reason: `${key} ${expectedForm(error) ?? expectedValue(key, error) ?? error.message}` };
 }
 

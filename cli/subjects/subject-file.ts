@@ -18,11 +18,9 @@ import { schemaError } from './schema-error.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { type SettingError, settingError, upstreamRelease } from './subject-settings.ts';
 
-/** Reads and checks the file. */
 export const readSubjectFile = (path: string): SubjectFile =>
   parseSubjectFile(path, readText(path, 'The subject file'));
 
-/** Parses and checks the text of a subject file. */
 export function parseSubjectFile(path: string, text: string): SubjectFile {
   const { document, lines } = parseYaml(path, text);
   removeEmptyKeys(document);
@@ -55,7 +53,9 @@ function withResolvedDirectory(path: string, file: SubjectFile): SubjectFile {
   return { ...file, remoteTier: { ...remoteTier, directory: resolve(dirname(path), remoteTier.directory) } };
 }
 
-/** Removes each key that has no value, or only comments below it, and then the keys that this leaves so. */
+/**
+ * Removes each key that has no value, or only comments below it, and each key below which all keys are empty.
+ */
 function removeEmptyKeys(document: Document): void {
   const isEmpty = (node: unknown): boolean =>
     isMap(node)

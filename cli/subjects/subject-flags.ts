@@ -22,7 +22,6 @@ export interface SubjectFlags {
   readonly allowRemote: string[];
 }
 
-/** Adds the argument `subject` and its flags to a command. */
 export const addSubject = (command: Command): Command =>
   addSubjectFlags(command.argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'));
 

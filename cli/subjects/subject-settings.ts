@@ -48,7 +48,7 @@ export function settingError(file: SubjectFile): SettingError | undefined {
   );
 }
 
-const controlOfProxies: readonly string[] = ['restart', 'kill', 'pause', 'wipe'] satisfies Control[];
+const proxyControls: readonly string[] = ['restart', 'kill', 'pause', 'wipe'] satisfies Control[];
 
 /** Finds a setting that is not possible for a proxy. */
 function proxyError(file: SubjectFile): SettingError | undefined {
@@ -65,12 +65,11 @@ function proxyError(file: SubjectFile): SettingError | undefined {
     ...Object.keys(topology)
       .filter((key) => key !== 'nodes' && key !== 'members')
       .map((key) => ['topology', key]),
-    ...control.filter((each) => !controlOfProxies.includes(each)).map((each) => ['control', each]),
+    ...control.filter((each) => !proxyControls.includes(each)).map((each) => ['control', each]),
   ];
   return place && { place, reason: `${place.at(-1)} is not available for a proxy: delete it` };
 }
 
-/** The release of Apache Kafka behind a proxy. */
 export const upstreamRelease = ({ upstream }: SubjectFile): string | undefined => upstream?.split('@')[1];
 
 /** Finds a cluster size that is larger than ktck starts. */
@@ -124,7 +123,6 @@ function addressError(place: readonly string[], addresses: readonly string[] = [
     : { place, reason: `"${wrong}" is not an address: write it like 127.0.0.1:9092` };
 }
 
-/** Finds an error in `topology.members`. */
 function membersError({ topology, commands }: SubjectFile): SettingError | undefined {
   if (topology?.members === undefined) return undefined;
   const { members } = topology;
@@ -161,7 +159,6 @@ function membersError({ topology, commands }: SubjectFile): SettingError | undef
   );
 }
 
-/** Finds an error in the services or in ZooKeeper's keys. */
 function servicesError({ services = {}, zookeeper }: SubjectFile): SettingError | undefined {
   const placed = Object.entries(services).map(([name, keys]) => ({ place: ['services', name], keys }));
   if (typeof zookeeper === 'object') placed.push({ place: ['zookeeper'], keys: zookeeper });
@@ -180,7 +177,6 @@ function servicesError({ services = {}, zookeeper }: SubjectFile): SettingError 
   return undefined;
 }
 
-/** Whether a NUL character stands anywhere in a value. */
 const hasNul = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.entries(value).flat().some(hasNul)
@@ -194,7 +190,6 @@ function processError(file: SubjectFile): SettingError | undefined {
   return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
 }
 
-/** Finds an error in `commands`. */
 function commandsError({ commands, launch, control = [], topology }: SubjectFile): SettingError | undefined {
   if (commands === undefined) return undefined;
   const at = (reason: string, ...place: string[]): SettingError => ({

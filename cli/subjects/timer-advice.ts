@@ -10,7 +10,7 @@ import { describedSettings } from '../../conformance/runner/described-waits.ts';
 
 const lagTime = 'replica.lag.time.max.ms';
 const sessionTimeout = 'broker.session.timeout.ms';
-/** A run with longer timers spends most of its time in waits. */
+/** Above this lag time the advice is to shorten it, because a run would spend most of its time waiting. */
 const longestQuickMs = 10_000;
 
 /**
