@@ -50,13 +50,13 @@ export interface CaseFacts<Id = RequirementId> {
    */
   readonly mayDamage?: boolean;
   /**
-   * The least values of evidence counters, for checks whose state may not occur. Below them the case is
-   * untestable.
+   * How often the case must have observed each situation that its checks need, as counted by
+   * `context.evidence`. With fewer observations the case is untestable, and does not pass.
    */
   readonly minEvidence?: Readonly<Record<string, number>>;
   /**
-   * Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no
-   * verdict.
+   * The case chooses its steps at random, so a run may not reach every requirement. Those that it does not
+   * reach get no verdict.
    */
   readonly isDrawn?: boolean;
   /** What it takes to fail the case, in place of the triggers of its requirements. */
@@ -153,17 +153,20 @@ export interface CaseOutline extends Omit<CaseDefinition, 'run' | 'fallback'> {
 }
 
 /**
- * A form of a case for a subject that offers less. By default it has the same `run` and `checks`; it may
- * check fewer requirements.
+ * A variant (form) of a case for a subject that offers less. By default it has the same `run` and `checks`;
+ * it may check fewer requirements.
  */
 export type Fallback<Id = RequirementId> = Partial<
   Omit<CaseDefinition<Id>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
 > & {
-  /** Requirements whose mutants pass this form. It can only violate them. */
+  /**
+   * Requirements that this form is too weak to confirm: a broker with a deliberate bug against them passes
+   * it. The form can only show that they are violated.
+   */
   readonly cannotMeet?: readonly Id[];
 };
 
-/** @internal The context of a case that runs rounds for as long as it may. */
+/** @internal The context of a case that injects one fault after the other (rounds) for as long as it may. */
 export interface OpenEnded {
   /** The real time that `--budget` still gives it. */
   readonly leftMs: (() => number) | undefined;

@@ -11,7 +11,11 @@ import { WireError } from '../wire/wire-error.ts';
 import type { Excuse, Meaning } from './checks/meaning.ts';
 import type { OperationError } from './subject/operations.ts';
 
-/** Why a case ended early, by the kind of its ending. Reports and baselines store these codes. */
+/**
+ * Why a case ended early, by the kind of its ending: the subject (the broker under test) has answered wrongly
+ * (`unexpected`), lacks something that the case needs (`untestable`), or has stopped serving (`gone`), or the
+ * test could not be decided (`inconclusive`). Reports and baselines store these codes.
+ */
 export const endingCauses = {
   unexpected: [
     'no-answer',
@@ -69,7 +73,7 @@ export const endingCauses = {
     'neighbour',
     // It failed beside other cases and passed alone, or missed a deadline only once.
     'not-repeated',
-    // See `Excuse`.
+    // A leader has moved without a fault of the case, or a node that the case did not touch was late.
     'leader-moved',
     'stalled',
     // Data that was acknowledged could not be read back.
@@ -107,7 +111,7 @@ export type Ending =
       readonly isPartialRead?: boolean;
       /** The promised state that did not come. */
       readonly awaited?: string;
-      /** See stall-rule.ts. */
+      /** The promised state has stayed absent although all nodes answered promptly (stall-rule.ts). */
       readonly isStall?: true;
       /** As for an inconclusive ending. */
       readonly refusedTopic?: string;
@@ -194,8 +198,8 @@ export function unexpected(
 
 /**
  * Awaits the response to a request that no correct client sends. If it is missing or unreadable, this
- * requirement fails instead of PIPE-011. Requests of other APIs, such as the search for a leader, still count
- * as valid.
+ * requirement fails instead of the general rule that a valid request gets a response (PIPE-011). Requests of
+ * other APIs, such as the search for a leader, still count as valid.
  */
 export async function invalidRequest<Result>(
   requirement: RequirementId,

@@ -25,7 +25,10 @@ export interface Gap {
   readonly text: string;
   /** The requirements that the test cannot meet without this part. */
   readonly requirements: readonly string[];
-  /** The clause that a wrong answer violates, and what that answer means for an application. */
+  /**
+   * For the cause `undecided`: the clause that the wrong answer would violate, and its effect on an
+   * application.
+   */
   readonly clause?: number;
   readonly consequence?: Consequence;
   /** The id of the bug that was avoided. */

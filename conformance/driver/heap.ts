@@ -13,7 +13,7 @@ const youngGenerationBytes = 96 * 2 ** 20;
 /** The room for objects that stay, which `--max-old-space-size` sets. */
 export const heapBytes: number = getHeapStatistics().heap_size_limit - youngGenerationBytes;
 
-/** The rest is for the result and its report. */
+/** The part of the heap that a check may fill. The rest is for the result and its report. */
 export const usableHeapBytes: number = heapBytes * 0.75;
 
 /**

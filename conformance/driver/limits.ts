@@ -1,6 +1,7 @@
 /**
  * A directory or a history can be larger than the memory of ktck. This file lists the limits at which `ktck
- * check`, `ktck history check` and the journal of a test stop checking, and what stays unchecked then.
+ * check`, `ktck history check` and the journal of a test (its record of acknowledged data) stop checking, and
+ * what stays unchecked then.
  *
  * Shape   the code that reaches a limit hands on `reached(name)`. The result is then undecided, unless
  *         another check has failed. A bound that only shortens an explanation does not belong here.
@@ -12,7 +13,10 @@ const mebibyte = 2 ** 20;
 /** A `Map` takes 16,777,216 entries. */
 const mostInMap = 15_000_000;
 
-/** One for each KiB of the heap. Each takes a few hundred bytes, and three kinds are in memory together. */
+/**
+ * Allows one entry for each KiB of the heap. An entry takes a few hundred bytes, and three kinds are in
+ * memory together.
+ */
 const entriesInHeap = Math.min(mostInMap, Math.floor(heapBytes / 1024));
 
 interface Limit {
@@ -28,7 +32,7 @@ interface Limit {
 const count = (most: number): string => most.toLocaleString('en');
 const size = (mostBytes: number): string => `${count(Math.round(mostBytes / mebibyte))} MiB`;
 
-const ofDirectory = {
+const directoryLimits = {
   producers: {
     most: entriesInHeap,
     beyond: (most) => `the log has more than ${count(most)} producers`,
@@ -96,7 +100,7 @@ const ofDirectory = {
   },
 } satisfies Record<string, Limit>;
 
-const ofHistory = {
+const historyLimits = {
   historyEntries: {
     most: mostInMap,
     beyond: (most) => `the history has more than ${count(most)} operations, or records in one partition`,
@@ -110,7 +114,7 @@ const ofHistory = {
   },
 } satisfies Record<string, Limit>;
 
-const ofJournal = {
+const journalLimits = {
   offsets: {
     most: 250_000,
     beyond: (most) => `the test has sent or read more than ${count(most)} records in one partition`,
@@ -134,9 +138,14 @@ const ofJournal = {
   },
 } satisfies Record<string, Limit>;
 
-export type LimitName = keyof typeof ofDirectory | keyof typeof ofHistory | keyof typeof ofJournal;
+export type LimitName =
+  keyof typeof directoryLimits | keyof typeof historyLimits | keyof typeof journalLimits;
 
-export const limits: Readonly<Record<LimitName, Limit>> = { ...ofDirectory, ...ofHistory, ...ofJournal };
+export const limits: Readonly<Record<LimitName, Limit>> = {
+  ...directoryLimits,
+  ...historyLimits,
+  ...journalLimits,
+};
 
 /** A limit that has ended a check. */
 export interface ReachedLimit {

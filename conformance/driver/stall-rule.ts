@@ -1,8 +1,8 @@
 /**
  * Decides whether a state that does not come, such as a new leader, is due to the cluster or to a busy
- * machine. It is a stall once it has been absent for the time that chapter 39 grants, while all running nodes
- * answered promptly. A retry does not clear a stall, because a busy machine does not explain it. Any other
- * timeout counts only if a retry repeats it.
+ * machine. It is a stall once it has been absent for the time that the specification grants for "eventually"
+ * (spec/text/39-guarantees.md), while all running nodes answered promptly. A retry does not clear a stall,
+ * because a busy machine does not explain it. Any other timeout counts only if a retry repeats it.
  *
  * Units   milliseconds, before `--timeout-scale`.
  */

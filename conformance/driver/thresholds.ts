@@ -47,7 +47,7 @@ export const thresholds = {
   slowReadsMs: 45_000,
   /**
    * The timeout for a leader, a coordinator, and the return of data after the last repair: "eventually" in
-   * chapter 39.
+   * spec/text/39-guarantees.md.
    */
   recoveryMs: 60_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
@@ -58,8 +58,8 @@ export const thresholds = {
    */
   metadataMs: 10_000,
   /**
-   * The least wait for the state of a requirement that a full wait has failed. It can fail no other
-   * requirement.
+   * Once a case has waited in full for a promised state and failed, later cases wait less for the state of
+   * that requirement, but at least this long. Such a shortened wait can fail no other requirement.
    */
   overdueMs: 15_000,
   /**
@@ -81,7 +81,10 @@ export const thresholds = {
 
   /** The timeout for a whole case, without the starts of nodes: two waits for a state. */
   caseMs: 180_000,
-  /** The limit of a case grows by so many of the times that the subject states. No case waits more often. */
+  /**
+   * The time limit of a case grows by these multiples of the waits that the subject states, such as for
+   * retention or a failover. No case waits more often.
+   */
   statedWaitsPerCase: 12,
   statedFailoversPerCase: 6,
 
@@ -111,7 +114,7 @@ export const thresholds = {
    * shortest is 3 s.
    */
   blockedMs: 2_000,
-  /** A shorter block does not explain a long wait. */
+  /** A blocked runner explains a failure only if it was blocked for this share of the case's time. */
   blockedShareOfCase: 1 / 3,
   /** With this margin a run usually stops before a write of the subject fails. */
   freeBytes: 16 * 2 ** 20,

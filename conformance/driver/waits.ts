@@ -69,7 +69,7 @@ export interface CheckedWait extends WaitLimits {
 
 type Read<Value> = () => Promise<Value>;
 
-/** A promised state that a case can do without. */
+/** The options of `waitOrReport`, which waits for a promised state that the case can do without. */
 export interface Dispensable<Value> extends WaitLimits {
   /** Whether the case can go on from this value. By default it can. */
   readonly isEnough?: (value: Value) => boolean;
@@ -184,7 +184,10 @@ export type Overdue = Readonly<Record<string, number>>;
 export interface EndedWait {
   readonly outcome: 'reached' | 'timed-out' | 'shortened';
   readonly ms: number;
-  /** The one that promises the state. After a timeout of `eventually`, that of the next check that fails. */
+  /**
+   * The requirement that promises the state. `eventually` names none, so its timeout gets the requirement of
+   * the next check that fails.
+   */
   requirement: string | undefined;
   readonly checksBefore: number;
 }
@@ -217,7 +220,10 @@ export class CaseWaits implements Waiter {
   /** `expect.undeclared` of the case. Outside a case, every timeout ends the work. */
   report: Expect | undefined;
   watcher: WaitWatcher | undefined;
-  /** Without it no timeout is a stall. */
+  /**
+   * Decides whether a timeout is a stall: a promised state that stays absent although all nodes answer
+   * promptly. Without it no timeout is one.
+   */
   stallRule: StallRule | undefined;
   enforces = (_: RequirementId): boolean => true;
   /** Describes the wait that is under way, such as `a new leader; the last value was -1`. */
@@ -313,7 +319,8 @@ export class CaseWaits implements Waiter {
     (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
 
   /**
-   * Ends the case after a timeout. One that goes on all the same has failed, if a promised MUST has stalled.
+   * Ends the case after a timeout. A stall of a state that a MUST promises also sets `hasFailed`, for a case
+   * that catches the ending and goes on.
    */
   #end(awaited: Awaited, timeout: string): never {
     const isStall = this.takeStall();

@@ -12,34 +12,35 @@ import type { Difference } from './difference.ts';
 import type { Observation } from './expectations.ts';
 import { type Consequence, consequences } from './meaning.ts';
 
-const byHarm: Readonly<Record<Harm, Consequence>> = {
+const consequenceByHarm: Readonly<Record<Harm, Consequence>> = {
   data: 'records',
   client: 'stall',
   crash: 'crash',
   other: 'detail',
 };
 
-const table: Readonly<Record<Difference['kind'], (difference: Difference, harm: Harm) => Consequence>> = {
-  error: classifyError,
-  reply: classifyReply,
-  'lost-records': () => 'lost',
-  log: (difference) => (difference.records?.missing ? 'lost' : classifyOtherRecords(difference)),
-  'cleaned-log': classifyCleanedLog,
-  records: classifyFetchedRecords,
-  offset: (_, harm) => (harm === 'other' ? 'detail' : 'offset'),
-  'log-start': ({ isAbove }) => (isAbove ? 'lost' : 'kept'),
-  time: (_, harm) => (harm === 'data' ? 'state' : 'detail'),
-  duration: ({ isAbove }, harm) => (isAbove && harm !== 'other' ? 'stall' : classifyEarlyResponse(harm)),
-  detail: () => 'detail',
-  'cluster-state': (_, harm) => (harm === 'other' ? 'detail' : 'state'),
-  other: (_, harm) => (harm === 'other' ? 'detail' : 'state'),
-};
+const classifiers: Readonly<Record<Difference['kind'], (difference: Difference, harm: Harm) => Consequence>> =
+  {
+    error: classifyError,
+    reply: classifyReply,
+    'lost-records': () => 'lost',
+    log: (difference) => (difference.records?.missing ? 'lost' : classifyOtherRecords(difference)),
+    'cleaned-log': classifyCleanedLog,
+    records: classifyFetchedRecords,
+    offset: (_, harm) => (harm === 'other' ? 'detail' : 'offset'),
+    'log-start': ({ isAbove }) => (isAbove ? 'lost' : 'kept'),
+    time: (_, harm) => (harm === 'data' ? 'state' : 'detail'),
+    duration: ({ isAbove }, harm) => (isAbove && harm !== 'other' ? 'stall' : classifyEarlyResponse(harm)),
+    detail: () => 'detail',
+    'cluster-state': (_, harm) => (harm === 'other' ? 'detail' : 'state'),
+    other: (_, harm) => (harm === 'other' ? 'detail' : 'state'),
+  };
 
 /**
  * Says what a failed check means for an application. Without a difference, the requirement's harm decides.
  */
 export const consequenceOf = (difference: Difference | undefined, harm: Harm): Consequence =>
-  difference === undefined ? byHarm[harm] : table[difference.kind](difference, harm);
+  difference === undefined ? consequenceByHarm[harm] : classifiers[difference.kind](difference, harm);
 
 /**
  * Returns the consequence that the check states, or else derives it from its difference and its requirement.
@@ -68,6 +69,7 @@ const steeringErrors: readonly string[] = ['OFFSET_OUT_OF_RANGE', 'REBALANCE_IN_
 function classifyError({ actual, errors = [] }: Difference): Consequence {
   if (errors.includes('NONE')) return 'error';
   if (errors.some((each) => steeringErrors.includes(each))) return 'stall';
+  // MEMBER_ID_REQUIRED is a step of a valid join, so a success in its place accepts nothing invalid.
   return actual === 'NONE' && !errors.includes('MEMBER_ID_REQUIRED') ? 'accepted' : 'code';
 }
 
@@ -101,7 +103,7 @@ function classifyCleanedLog(difference: Difference, harm: Harm): Consequence {
 /** Classifies wrong records in one response, by the requirement's harm and by whether some are missing. */
 function classifyFetchedRecords(difference: Difference, harm: Harm): Consequence {
   const { records } = difference;
-  // A consumer fetches again after a part of the records.
+  // A response with only the first records is harmless, because the consumer fetches the rest next.
   if (harm === 'other' || records?.isPrefix) return 'detail';
   if (harm === 'data') return classifyOtherRecords(difference);
   return records?.missing ? 'stall' : 'state';

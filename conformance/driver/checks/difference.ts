@@ -45,6 +45,7 @@ export interface Wanted {
   readonly excluded?: unknown;
 }
 
+/** The actual and the expected value at one place inside the compared values. `keys` lead to that place. */
 interface Part {
   readonly keys: readonly (string | number)[];
   readonly actual: unknown;
@@ -142,7 +143,9 @@ function* differingParts(part: Part): Generator<Part> {
   } else if (!same(actual, expected)) yield part;
 }
 
-/** The first part that differs. A detail counts only if nothing else does. */
+/**
+ * Returns the first part that differs. A part of the kind `detail` is chosen only if no other part differs.
+ */
 function tellingPart(whole: Part, stated: Compared | undefined): Part {
   let detail: Part | undefined;
   for (const part of differingParts(whole)) {
@@ -180,7 +183,10 @@ function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined):
   return isOffset && !/(Id|Epoch|Ms|Bytes)$/.test(field) ? 'offset' : 'other';
 }
 
-/** The records of which this part is one: the whole value, or the position that the check names. */
+/**
+ * Returns the list of records in which the part lies. That is the whole value, unless the check compares a
+ * tuple and states a quantity for each of its positions.
+ */
 const listOf = ({ keys: [position] }: Part, whole: Part, stated: Compared | undefined): Part =>
   typeof stated === 'string' || position === undefined ? whole : childPart(whole, position);
 

@@ -27,7 +27,7 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly ambiguity?: string;
   /** How the values differ, if the comparison has failed. */
   readonly difference?: Difference;
-  /** Its actual value is what a response has in place of a result when it returns an error. */
+  /** The actual value is only a placeholder, such as −1 or null, as a response has beside an error code. */
   readonly isEmpty?: boolean;
   /** The case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
@@ -55,7 +55,10 @@ function showCode(code: unknown): string {
 interface ExpectOptions {
   /** Users' own cases may state an absence with `equals(undefined)`. */
   readonly mayEqualUndefined?: boolean;
-  /** It is read when the actual value is given, because the expected value may take further requests. */
+  /**
+   * Returns the latest requests and responses. It is called when `expect` gets the actual value, because
+   * computing the expected value may send further requests.
+   */
   readonly recentExchanges?: () => RecentExchanges;
 }
 

@@ -42,17 +42,24 @@ export type Compared = Quantity | readonly Quantity[];
 
 /** What a failure means for an application, from the worst. The last three harm none. */
 export const consequences = [
+  // Records are missing.
   'lost',
+  // Records are repeated, changed or wrongly visible.
   'records',
   'crash',
+  // A client cannot make progress.
   'stall',
+  // A valid request gets an error.
   'error',
   'offset',
+  // Records stay that should have been removed.
   'kept',
   'state',
+  // An invalid request succeeds.
   'accepted',
   'timing',
   'detail',
+  // A request is rightly refused, but with another error code.
   'code',
 ] as const;
 export type Consequence = (typeof consequences)[number];
@@ -93,7 +100,7 @@ export interface Meaning {
   readonly compares?: Compared;
   /** By default it follows from the difference and from the harm of the requirement. */
   readonly consequence?: Consequence;
-  /** In place of the trigger of the case or the requirement. */
+  /** What it takes to fail this check, such as a fault, if that differs from the case or the requirement. */
   readonly trigger?: Trigger;
   /**
    * The situation of the requirement has not occurred. The check can fail, but proves nothing if it holds.

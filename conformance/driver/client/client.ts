@@ -1,6 +1,6 @@
 /**
- * The Kafka client of a case. It sends raw frames or encoded requests over `wire.*` operations, with the
- * runner's own codec.
+ * The interface of the Kafka client that a test case uses. It sends raw frames, or requests that ktck's own
+ * codec has encoded, to the subject: the broker or cluster under test.
  *
  * Shape   `call` has typed messages; `request` has untyped trees, for invalid ones. Field names are
  *         camelCase, int64 is a bigint, bytes are Uint8Array, and absent tagged fields take defaults.

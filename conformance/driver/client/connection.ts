@@ -3,8 +3,8 @@
  * broker from one that does not answer. frame-channel.ts carries the frames, and received-responses.ts
  * decodes and checks the responses.
  *
- * Shape   each response belongs to the oldest unanswered request, because Kafka answers in order (PIPE).
- *         Another correlation id ends the case.
+ * Shape   each response belongs to the oldest unanswered request, because Kafka answers in order. Another
+ *         correlation id ends the case.
  * Units   timeouts are milliseconds before scaling.
  * Errors  `request` reports a missing response only if the broker answers on another connection and a second,
  *         equal wait has also passed.
@@ -77,7 +77,7 @@ export class WireConnection implements Connection {
     );
   }
 
-  /** The subject has closed it, and the case knows. */
+  /** Whether a read has found that the broker has closed the connection. */
   get isClosed(): boolean {
     return this.#channel.isClosed;
   }
@@ -147,7 +147,7 @@ export class WireConnection implements Connection {
     const waiting = this.#channel.waiting[0];
     const frame = await this.#channel.nextFrame(timeoutMs);
     if (frame.kind !== 'frame') return frame;
-    if (correlationIdOf(frame.frame) !== waiting?.correlationId && this.#isOfAcksZero(frame.frame))
+    if (correlationIdOf(frame.frame) !== waiting?.correlationId && this.#answersAcksZero(frame.frame))
       throw new CaseEnded(answeredAcksZero);
     if (!waiting)
       return unexpected('unasked-answer', 'a frame arrived though no request was waiting for one');
@@ -162,7 +162,10 @@ export class WireConnection implements Connection {
     return this.#channel.waiting[0]?.api;
   }
 
-  /** Sends raw bytes. The checks of responses then no longer treat the cluster as steady. */
+  /**
+   * Sends raw bytes. They may change anything in the cluster, so later responses are no longer compared with
+   * earlier ones.
+   */
   async sendBytes(bytes: Uint8Array): Promise<void> {
     if (this.#channel.isAbandoned) await this.#channel.reopen();
     this.#channel.note('sent', 'bytes', bytes);
@@ -171,8 +174,8 @@ export class WireConnection implements Connection {
   }
 
   /**
-   * Sends the payload with its length prefix. Unless it is ApiVersions, the checks of responses then no
-   * longer treat the cluster as steady.
+   * Sends the payload with its length prefix. Unless it is ApiVersions, it has the same effect on the checks
+   * of responses as `sendBytes`.
    */
   async sendFrame(payload: Uint8Array): Promise<void> {
     if (this.#channel.isAbandoned) await this.#channel.reopen();
@@ -198,7 +201,10 @@ export class WireConnection implements Connection {
     await this.#channel.close();
   }
 
-  /** Gets the reply to one request, after the write that a coordinator with FAULT-30 may need. */
+  /**
+   * Gets the reply to one request. A group coordinator with the known bug FAULT-30 can be stuck until its
+   * next write, so a request that causes one may be sent first (stuck-coordinator.ts).
+   */
   async #ask(api: string, body: Tree, ask: (request: Tree) => Promise<Reply>): Promise<Reply> {
     const write = this.#stuck?.writeBefore(api, body);
     if (write)
@@ -211,7 +217,10 @@ export class WireConnection implements Connection {
     return reply;
   }
 
-  /** Whether it has the login of the run, so that no case expects a refusal on it. */
+  /**
+   * Whether the connection uses ktck's usual login, and not an account or listener with which a case tests a
+   * refusal.
+   */
   get #hasLoginOfRun(): boolean {
     return this.#channel.opening.account === undefined && this.#channel.opening.listener === undefined;
   }
@@ -238,7 +247,7 @@ export class WireConnection implements Connection {
   }
 
   /** Whether the frame answers a Produce with acks=0. */
-  #isOfAcksZero(frame: Uint8Array): boolean {
+  #answersAcksZero(frame: Uint8Array): boolean {
     return this.#withoutAcks.has(correlationIdOf(frame));
   }
 

@@ -18,11 +18,11 @@ import type { Connections } from './connections.ts';
 import { asList, type Batch, hasError, type KeyType, keyOf } from './destinations.ts';
 import { coordinatorErrors } from './retriable-errors.ts';
 
-/** Sends a body to one broker; without a node to the first that runs. */
+/** Sends a request to this broker, or for `undefined` to the first running one. */
 export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 
 const betweenMs = 100;
-/** Attempts are counted, not time, so that a busy machine gets more of it. */
+/** The limit counts attempts and not elapsed time, so that a busy machine gets longer. */
 const mostAttempts = thresholds.recoveryMs / betweenMs;
 /**
  * The key under which repetitions of ListGroups and ListTransactions are counted. A broker refuses both while
@@ -149,7 +149,8 @@ export class Coordinators {
     const parts = new Map<number | undefined, Value[]>();
     for (const entry of entries) {
       const found = await this.#nodeOf(keyType, String(keyOf(entry)));
-      // On one broker only some ids were looked up, which must not divide the request.
+      // With a single broker, only the ids that got an error were looked up. All ids must still go into one
+      // request.
       const node = this.#session.nodes.length === 1 ? undefined : found;
       parts.getOrInsert(node, []).push(entry);
     }

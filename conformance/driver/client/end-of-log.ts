@@ -29,13 +29,20 @@ export async function agreedEnd(client: Client, topic: string, partition: number
 
   const { errorCode, highWatermark } = fetched;
   if (errorCode !== NONE && listError !== NONE) {
-    const [ofList, ofFetch] = [listError, errorCode].map((code) => errorName(code) ?? `error ${code}`);
-    unexpected('error-answer', `ListOffsets returned ${ofList}, and Fetch returned ${ofFetch}`, 'error');
+    const [listErrorName, fetchErrorName] = [listError, errorCode].map(
+      (code) => errorName(code) ?? `error ${code}`,
+    );
+    unexpected(
+      'error-answer',
+      `ListOffsets returned ${listErrorName}, and Fetch returned ${fetchErrorName}`,
+      'error',
+    );
   }
   if (listError !== NONE) return highWatermark;
   if (errorCode !== NONE || highWatermark === listed || highWatermark < 0n) return listed;
   if (isOutside) return highWatermark;
 
+  // ListOffsets and the high watermark disagree. The higher one is right if a record exists at the lower.
   const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];
   const atLower = await client.fetch(topic, partition, lower, { maxWaitMs });
   if (atLower.errorCode !== NONE || atLower.batches.length > 0) return higher;
@@ -72,7 +79,8 @@ export async function readToEnd(
       unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
     if (last) next = lastOffset(last) + 1n;
 
-    // Records beyond the high watermark show that it is not the end.
+    // If the records or the last stable offset lie beyond the high watermark, it is wrong. The read then goes
+    // on until a response is empty.
     const isConsistent = next <= highWatermark && lastStableOffset <= highWatermark;
     if (next >= highWatermark && (isConsistent || !last)) return batches;
     emptyResponses = last ? 0 : emptyResponses + 1;

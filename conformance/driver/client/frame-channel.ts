@@ -33,8 +33,7 @@ export interface Waiting {
 export type Opening = Omit<Operations['wire.open']['args'], 'node'>;
 
 /**
- * How long a broker gets to close the connection before the request that decides, and again after its
- * response.
+ * How long `#receiveClose` waits for the broker to close the connection, before its probe and again after it.
  */
 const closingMs = 2_000;
 const noBytes = new Uint8Array(0);
@@ -45,7 +44,7 @@ export const correlationIdOf = (frame: Uint8Array): number | undefined =>
 export class FrameChannel {
   readonly node: number;
   readonly opening: Opening;
-  /** The subject has closed it, and the case knows. */
+  /** Whether a read has found that the broker has closed the connection. */
   isClosed = false;
   /** The requests whose responses have not been read, oldest first. */
   waiting: Waiting[] = [];
@@ -54,7 +53,7 @@ export class FrameChannel {
   readonly #session: Session;
   readonly #transcript: Transcript;
   #handle: number;
-  /** The handles from before it was opened again. They stay open, so that a late response can be seen. */
+  /** The connections that `reopen` has replaced. They stay open, so that a late response can be seen. */
   readonly #formerHandles: number[] = [];
   #isAbandoned = false;
   #correlation = 0;
@@ -112,7 +111,8 @@ export class FrameChannel {
       return { kind: 'timeout' };
     }
     const frame = Uint8Array.fromBase64(answer.frame);
-    // The journal reads the records of each frame that is noted.
+    // Check the size first: `note` passes the frame to the journal of acknowledged data, which decodes its
+    // records.
     if (waiting) requireWithinLimits(waiting.api, waiting.version, frame);
     return { kind: 'frame', frame, noted: this.note('received', 'frame', frame, waiting) };
   }
@@ -164,7 +164,8 @@ export class FrameChannel {
 
   /**
    * Waits for a frame within the scaled timeout. The default timeout is granted twice if the node answers on
-   * another connection. If a shortened limit expires, it ends the work with `cutShort`.
+   * another connection. A case that has already failed after a timeout gets the shorter limit
+   * `missing.limitMs`, whose expiry ends it without a further failure.
    */
   async #receiveNext(timeoutMs?: number): Promise<Received> {
     const { deadlines, missing } = this.#session;

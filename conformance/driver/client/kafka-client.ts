@@ -363,7 +363,7 @@ export class KafkaClient implements Client {
    */
   async expectAlive(): Promise<void> {
     const node = this.#connections.firstRunning;
-    // Where the case left no node running, the first one counts.
+    // If the case has stopped all nodes, the first one is probed.
     const running = runningNodes(this.#session).length > 0;
     const liveness = running ? await probeAll(this.#session) : await probe(this.#session, node);
     if (!liveness.alive) {
@@ -433,8 +433,8 @@ export class KafkaClient implements Client {
   }
 
   /**
-   * Runs work that compares offsets itself, so that a wrong offset in its responses explains no later
-   * failure.
+   * Runs work that does not rely on a single offset, because it compares several responses. A wrong offset in
+   * them is then not reported as the cause of a later failure.
    */
   async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
     return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());

@@ -49,12 +49,12 @@ export function raisedLimitOf({
   readonly body: Tree;
 }): number | undefined {
   if (api !== 'Fetch') return undefined;
-  const ofPartitions = asList(body.topics)
+  const partitionLimitsSum = asList(body.topics)
     .flatMap(({ partitions }) => asList(partitions))
     .reduce((sum, { partitionMaxBytes }) => sum + Math.max(0, Number(partitionMaxBytes ?? 0)), 0);
   // An incremental request does not list all partitions of its session.
   const isIncremental = Number(body.sessionEpoch ?? -1) > 0;
-  const allowed = Math.min(Number(body.maxBytes ?? 2 ** 31), isIncremental ? 2 ** 31 : ofPartitions);
+  const allowed = Math.min(Number(body.maxBytes ?? 2 ** 31), isIncremental ? 2 ** 31 : partitionLimitsSum);
   const limit = allowed + largestProduceBytes + marginBytes;
   return limit > usualFrameBytes ? limit : undefined;
 }
@@ -76,6 +76,7 @@ function requireMemoryFor(sizeBytes: number): void {
  */
 export function requireWithinLimits(api: string, version: number, frame: Uint8Array): void {
   requireMemoryFor(frame.length);
+  // A frame this small cannot reach a limit even when it is decompressed, so it need not be decoded.
   if (frame.length * (api === 'Fetch' ? highestRatio : 1) < mostElements) return;
   const { responses } = bodyWithinLimit(api, version, frame);
   if (api !== 'Fetch') return;

@@ -82,8 +82,9 @@ export class Router {
   }
 
   /**
-   * Sends InitProducerId to one running broker after the other while they return NOT_COORDINATOR. So a broker
-   * that gives no id to an idempotent producer fails only the case of GUA-098.
+   * Sends the InitProducerId of an idempotent producer to one running broker after the other while they
+   * return NOT_COORDINATOR. Every broker must serve it (GUA-098), but one that does not should fail only the
+   * case about that rule.
    */
   async #toIssuer(body: Tree, exchange: Exchange): Promise<Reply> {
     let reply = await exchange(undefined, body);
@@ -149,7 +150,8 @@ export class Router {
    */
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
-    // Where several nodes can lead it, a further topic joins the first one.
+    // On shared storage several nodes can lead a partition. A further topic then prefers the leader of the
+    // first.
     const wanted = this.#firstLeaders.size > 0 ? this.usualNode : undefined;
     const served = named.map((each) => this.#serving.get(keyOfPartition(each)));
     // The wait for the topic has just shown who serves it, unless the subject lacks ListOffsets.

@@ -1,6 +1,6 @@
 /**
- * Works around FAULT-30 of Apache Kafka: a group coordinator that has missed a rise of its high watermark
- * serves no group of that partition until the next write to it.
+ * Works around a known bug of Apache Kafka (FAULT-30): a group coordinator that has missed a rise of its high
+ * watermark serves no group of that partition until the next write to it.
  */
 import { COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Request } from '../../wire/messages.ts';

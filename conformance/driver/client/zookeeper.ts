@@ -88,7 +88,7 @@ export class ZooKeeper {
   #connection: Connection;
   #ownsZnodes = false;
   #xid = 0;
-  /** The last question; the next one waits for its answer. */
+  /** The last request. The next one waits for its reply. */
   #last: Promise<unknown> = Promise.resolve();
 
   private constructor(place: Place, connection: Connection) {

@@ -1,5 +1,6 @@
 /**
- * Checks an answer against the schema of its operation, so that a case only sees answers of the right form.
+ * Checks the JSON answer of a library's adapter against the schema of its operation, so that a case only sees
+ * answers of the right form.
  *
  * Errors  `AdapterError` names the adapter, the answer and what was expected.
  */

@@ -49,7 +49,7 @@ const partition = object({
 const cluster = object({ brokers: list(object(broker)), partition });
 const settings = { minInsyncReplicas: whole(1), uncleanLeaderElection: flag, keepsEligibleLeaders: flag };
 
-const ofControllers = {
+const controllerDecisions = {
   'controller.registerBroker': decision(
     'Decides a BrokerRegistration in a cluster with one partition. `sessions` are the brokers whose process still has a session, and `nextOffset` is the ' +
       'offset of the next metadata record. The broker supports this range of metadata.version, and all other features. After an error the broker epoch is -1.',
@@ -148,7 +148,7 @@ const ofControllers = {
   ),
 } as const;
 
-const ofVoters = {
+const voterDecisions = {
   'quorum.vote': decision(
     'Decides a Vote at a voter of the metadata quorum whose log ends at `logEndOffset`, in `lastEpoch`. The state is the durable one. The node leads if ' +
       '`leaderId` is its own id, has just fetched from any other leader, and is a candidate if `votedId` is its own id. The error code is that of the whole ' +
@@ -211,7 +211,7 @@ const leaderEvent = anyOf(
 const anyLogStart =
   'The log begins at the start offset of the first of its `epochs`, or at 0 if it has none.';
 
-const ofReplicas = {
+const replicaDecisions = {
   'broker.leaderAndIsr': decision(
     'Applies a LeaderAndIsr for one topic at a broker in ZooKeeper mode. The state has the partitions of which the broker has a log. All brokers that it names are ' +
       'alive, all replicas are in sync, and the partition epoch equals the leader epoch.',
@@ -288,6 +288,6 @@ const ofReplicas = {
   ),
 } as const;
 
-export const decisionOperations = { ...ofControllers, ...ofVoters, ...ofReplicas } as const;
+export const decisionOperations = { ...controllerDecisions, ...voterDecisions, ...replicaDecisions } as const;
 
 export type DecisionName = keyof typeof decisionOperations;

@@ -1,4 +1,7 @@
-/** The description of one operation on a library. */
+/**
+ * Describes one operation that ktck calls on a library under test, such as `log.append`: what it `does`, and
+ * the JSON Schemas of its arguments and of a successful answer.
+ */
 import type { Shape } from './shapes.ts';
 
 export interface Operation<Args, Ok> {

@@ -11,10 +11,11 @@ export interface BatchHeader {
   readonly isControl: boolean;
   readonly producerId: bigint;
   readonly producerEpoch: number;
-  /** The same in a retry. Absent without a producer id. */
+  /** Producer id, epoch and base sequence, which are the same in a retry. Absent without a producer id. */
   readonly identity: string | undefined;
 }
 
+/** The byte offsets of the fields in a batch of format 2. `flags` is the low byte of its attributes. */
 const at = { length: 8, magic: 16, flags: 22, delta: 23, producer: 43, epoch: 51, sequence: 53, count: 57 };
 const transactionalFlag = 0x10;
 const controlFlag = 0x20;

@@ -1,7 +1,9 @@
 /**
  * Checks the responses to Metadata and FindCoordinator in every case, because a client that gets a wrong
  * leader or coordinator fails later for no visible reason. Each response must be consistent in itself, and
- * agree with what CreateTopics and Metadata have returned.
+ * agree with what CreateTopics and Metadata have returned. A call `wrong(rule, field, expected)` reports a
+ * field of a response with the requirement that it violates. A finding with `needsFailure` could also be a
+ * race, and counts only if the case fails afterwards.
  */
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
@@ -21,7 +23,7 @@ export const noTopicId = 'no-topic-id';
 
 const stall = { consequence: 'stall', reach: 'state' } as const;
 
-const ofFailure = { ...stall, needsFailure: true } as const;
+const stallIfCaseFails = { ...stall, needsFailure: true } as const;
 
 export class ClusterView {
   /** The subject has returned the zero id for a topic that exists. */
@@ -33,7 +35,10 @@ export class ClusterView {
   #zeroId: WrongResponse | undefined;
   #coordinator: readonly [Exchange, Tree] | undefined;
 
-  /** By partition, the leader epoch of the last Metadata, as it is reported if the leader refuses it. */
+  /**
+   * By partition, a finding about the leader epoch in the last Metadata. It is reported only if the leader
+   * later refuses that epoch.
+   */
   readonly #epochs = new Map<string, WrongResponse>();
   readonly #nodes: readonly Value[];
 
@@ -98,7 +103,7 @@ export class ClusterView {
       expected: 'an id other than zero',
       key: noTopicId,
       // ZooKeeper mode has no ids below inter.broker.protocol.version 2.8.
-      ...ofFailure,
+      ...stallIfCaseFails,
       consequence: 'state',
       reach: 'value',
     };
@@ -136,12 +141,13 @@ export class ClusterView {
   /** Checks a topic's id, partition numbers and replicas in Metadata, and remembers its leader epochs. */
   #checkTopic(exchange: Exchange, topic: Tree, brokers: readonly (Value | undefined)[]): void {
     const partitions = asList(topic.partitions);
-    const ofTopic = reporterOf(this.#report, exchange, topic, stall);
+    const wrongInTopic = reporterOf(this.#report, exchange, topic, stall);
     const created = this.#created.get(topic.name);
-    if (partitions.length === 0) ofTopic('META-017.3', 'partitions', 'a partition', { needsFailure: true });
+    if (partitions.length === 0)
+      wrongInTopic('META-017.3', 'partitions', 'a partition', { needsFailure: true });
     const ids = [topic.topicId, created?.topicId];
     if (ids.every((id) => id && id !== zeroTopicId) && !sameValue(ids[0]!, ids[1]!))
-      ofTopic('TOP-020', 'topicId', `${show(ids[1])}, as in CreateTopics`);
+      wrongInTopic('TOP-020', 'topicId', `${show(ids[1])}, as in CreateTopics`);
 
     const seen = new Set<Value | undefined>();
     for (const row of partitions) {
@@ -195,13 +201,18 @@ export class ClusterView {
     this.#coordinator = [exchange, row];
     const known = new Set([...this.#nodes, ...this.#brokers.map(({ nodeId }) => nodeId)]);
     if (!known.has(row.nodeId))
-      reporterOf(this.#report, exchange, row, ofFailure)('TOP-026.1', 'nodeId', `one of ${show([...known])}`);
+      reporterOf(
+        this.#report,
+        exchange,
+        row,
+        stallIfCaseFails,
+      )('TOP-026.1', 'nodeId', `one of ${show([...known])}`);
     this.#compareCoordinator(exchange, row);
   }
 
   /** Reports a coordinator whose host or port differs from that in the last Metadata. */
   #compareCoordinator(exchange: Exchange, row: Tree): void {
-    const wrong = reporterOf(this.#report, exchange, row, { ...ofFailure, reach: 'value' });
+    const wrong = reporterOf(this.#report, exchange, row, { ...stallIfCaseFails, reach: 'value' });
     const listed = this.#brokers.find(
       ({ nodeId, host, port }) => nodeId === row.nodeId && host && Number(port) > 0,
     );

@@ -3,7 +3,8 @@
  * returned, and returns the assignments and offsets that it was given.
  *
  * Shape   sessions and offsets expire, and cases send stale values on purpose, so a wrong response here
- *         counts only if the case fails after it.
+ *         counts only if the case fails after it. `wrong(rule, field, expected)` reports a field with the
+ *         requirement that it violates.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -18,15 +19,15 @@ import { type Exchange, firstErrorOf, type Report, reporterOf, type SentRequest 
 /**
  * The values that EndTxn returns, their other names in requests, and the errors with which they are refused.
  */
-const ofProducer = [
+const producerFields = [
   ['producerId', 'v3AndBelowProducerId', /^INVALID_PRODUCER_ID_MAPPING$/],
   ['producerEpoch', 'v3AndBelowProducerEpoch', /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH)$/],
 ] as const;
 /** No session ends within this time. */
 const atOnceMs = 1_000;
 
-const ofFailure = { consequence: 'stall', reach: 'state', needsFailure: true } as const;
-const ofCommit = { consequence: 'offset', reach: 'data', needsFailure: true } as const;
+const stallEffect = { consequence: 'stall', reach: 'state', needsFailure: true } as const;
+const wrongOffsetEffect = { consequence: 'offset', reach: 'data', needsFailure: true } as const;
 
 export class CoordinatedState {
   readonly #report: Report;
@@ -55,7 +56,7 @@ export class CoordinatedState {
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'JoinGroup' && !body.memberId) this.#newcomers.set(body.groupId, sent.ordinal);
     if (api === 'LeaveGroup' || api === 'DeleteGroups') this.#joined.clear();
-    // With that protocol the coordinator assigns the partitions.
+    // With the consumer protocol the coordinator assigns the partitions, and not the group's leader.
     if (api === 'ConsumerGroupHeartbeat') this.#assignments.clear();
     for (const { memberId, assignment } of asList(body.assignments))
       this.#assignments.getOrInsert(`${body.groupId} ${body.generationId} ${memberId}`, []).push(assignment!);
@@ -79,8 +80,9 @@ export class CoordinatedState {
   }
 
   /**
-   * Reports a producer id or epoch from EndTxn that the same node refuses right afterwards. A refusal does
-   * not show that an earlier response was wrong. Only TXN-050 is about both together.
+   * Reports a producer id or epoch from EndTxn that the same node refuses right afterwards. The next
+   * transaction must be able to use both (TXN-050). Other refusals do not show that an earlier response was
+   * wrong.
    */
   #checkNextTransaction(exchange: Exchange): void {
     const { api, body, response } = exchange;
@@ -94,8 +96,8 @@ export class CoordinatedState {
 
     if (!code || !ended || !followsAtOnce(exchange, ended)) return;
     const error = errorName(Number(code)) ?? '';
-    const wrong = reporterOf(this.#report, ended, ended.response, { ...ofFailure, reach: 'data' });
-    for (const [field, synonym, errors] of ofProducer) {
+    const wrong = reporterOf(this.#report, ended, ended.response, { ...stallEffect, reach: 'data' });
+    for (const [field, synonym, errors] of producerFields) {
       const used = firstBatchOf(body)?.[field] ?? body[field] ?? body[synonym];
       if (field in ended.response && used === ended.response[field] && errors.test(error))
         wrong('TXN-050', field, `a value that ${api} does not refuse with ${error}`);
@@ -117,7 +119,7 @@ export class CoordinatedState {
     if (!joined || !followsAtOnce(exchange, joined)) return;
     if ((this.#newcomers.get(body.groupId) ?? -1) < joined.received.ordinal) return;
     const expected = 'REBALANCE_IN_PROGRESS: the member was removed when another one joined';
-    reporterOf(this.#report, exchange, response, ofFailure)('GRP-007.2', 'errorCode', expected);
+    reporterOf(this.#report, exchange, response, stallEffect)('GRP-007.2', 'errorCode', expected);
   }
 
   /** Checks that SyncGroup returns an assignment that the group's leader has sent for this member. */
@@ -125,14 +127,19 @@ export class CoordinatedState {
     const { body, response } = exchange;
     const assigned = this.#assignments.get(`${body.groupId} ${body.generationId} ${body.memberId}`);
     if (assigned && !assigned.some((each) => sameValue(each, response.assignment!)))
-      reporterOf(this.#report, exchange, response, ofFailure)('GRP-015', 'assignment', 'that of the leader');
+      reporterOf(
+        this.#report,
+        exchange,
+        response,
+        stallEffect,
+      )('GRP-015', 'assignment', 'that of the leader');
   }
 
   /**
    * Checks that OffsetFetch returns −1 or an offset that was committed, with its metadata and leader epoch.
    */
   #checkCommitted(exchange: Exchange, partition: string, row: Tree): void {
-    const wrong = reporterOf(this.#report, exchange, row, ofCommit);
+    const wrong = reporterOf(this.#report, exchange, row, wrongOffsetEffect);
     const commits = this.#commits.get(partition) ?? new Map<Value | undefined, Tree[]>();
     const sent = commits.get(row.committedOffset);
     const hasLargeOffset = commits.keys().some((offset) => (offset as bigint) >= 2n ** 31n);
@@ -142,14 +149,15 @@ export class CoordinatedState {
         : wrong(hasLargeOffset ? 'GOF-026' : 'GOF-004.1', 'committedOffset', 'an offset that was committed'));
 
     const rule = sent ? 'GOF-004.1' : 'GOF-002.1';
-    const ofValue = { consequence: 'detail', reach: 'value' } as const;
+    const detailEffect = { consequence: 'detail', reach: 'value' } as const;
     const rows = [...(sent ?? []), ...(row.committedOffset === -1n ? [{} as Tree] : [])];
     const metadata: Value[] = rows.map((each) => each.committedMetadata ?? '');
     const epochs: Value[] = rows.map((each) => each.committedLeaderEpoch ?? -1);
-    const ruleOfText = metadata.some((text) => /\P{ASCII}/u.test(String(text))) ? 'WIRE-022' : rule;
-    if (!metadata.includes(row.metadata!)) wrong(ruleOfText, 'metadata', show(metadata.at(-1)), ofValue);
+    const metadataRule = metadata.some((text) => /\P{ASCII}/u.test(String(text))) ? 'WIRE-022' : rule;
+    if (!metadata.includes(row.metadata!))
+      wrong(metadataRule, 'metadata', show(metadata.at(-1)), detailEffect);
     if (row.committedLeaderEpoch !== undefined && !epochs.includes(row.committedLeaderEpoch))
-      wrong(rule, 'committedLeaderEpoch', show(epochs.at(-1)), ofValue);
+      wrong(rule, 'committedLeaderEpoch', show(epochs.at(-1)), detailEffect);
   }
 
   /** Yields each partition's row in a message, with the key `group topic-partition`. */

@@ -14,6 +14,10 @@ const topics: Level = ['topics', 'topics'];
 const partitions: Level = ['partitions', 'partitions'];
 const indexes: Level = ['partitionIndexes', 'partitions'];
 
+/**
+ * For each API, the paths of nested lists to compare, each from the outermost list. Several paths stand for
+ * different versions.
+ */
 const nestings: Readonly<Record<string, readonly (readonly Level[])[]>> = {
   Produce: [
     [
@@ -54,7 +58,7 @@ const nestings: Readonly<Record<string, readonly (readonly Level[])[]>> = {
   ],
 };
 
-/** The fields that name an entry. The first one counts that the version has. */
+/** The fields that can name an entry. The first one that a row has is used. */
 const names = [
   ...['name', 'topic', 'topicId', 'groupId', 'key', 'memberId', 'resourceName', 'transactionalId'],
   ...['partitionIndex', 'index', 'partition'],
@@ -69,7 +73,8 @@ interface WrongEntry extends Pick<WrongResponse, 'field' | 'actual' | 'expected'
 
 /** Reports the entries of a request that its response lacks or has under another name. */
 export function checkEntries(exchange: Exchange, report: Report): void {
-  // The test kit fetches again with a wait, as a consumer would.
+  // Some brokers return nothing to a Fetch that does not wait. The case's client then fetches again with a
+  // wait, so that response is harmless.
   const isRepeated = exchange.body.maxWaitMs === 0 && asList(exchange.response.responses).length === 0;
   const effect = isRepeated
     ? { ...detail, needsFailure: true }

@@ -5,7 +5,9 @@
  * Shape   the end lies between the number of records that were acknowledged and the number that were sent. A
  *         field outside these bounds is wrong if another one is within them, and no other is outside on the
  *         same side: if two agree, the log itself is wrong. If it ends inside a batch, it counts offsets
- *         wrongly; otherwise the checks of records report a loss.
+ *         wrongly; otherwise the checks of records report a loss. For example, after 10 acknowledged records,
+ *         a high watermark of 9 is a wrong field if ListOffsets returns 10, and shows a wrong log if
+ *         ListOffsets returns 9 too.
  */
 import type { Value } from '../../wire/tree.ts';
 import type { BatchHeader } from './batch-headers.ts';
@@ -41,11 +43,13 @@ export class LogEnd implements Bounds {
   /** How often each idempotent batch was sent. */
   readonly #sent = new Map<string | undefined, number>();
   readonly #acknowledged = new Set<string>();
+  /** The claims that were out of their bounds. */
   readonly #outside: Claim[] = [];
   /** The offsets of the first acknowledged batches with several records. */
   readonly #batches: Bounds[] = [];
-  /** By field, the last bounds within which it was. */
+  /** By field, the bounds against which it was last found right. */
   readonly #within = new Map<string, Bounds>();
+  /** The fields that have been below the lower bound, and those that have been above the upper one. */
   readonly #sides = { low: new Set<string>(), high: new Set<string>() };
 
   /**
@@ -119,13 +123,14 @@ export class LogEnd implements Bounds {
   }
 
   /**
-   * Says whether batches overlap or leave a gap, as a wrong base offset shows that another field confirms.
+   * Says whether batches overlap or leave a gap. It takes a wrong base offset in Produce, and another field
+   * that errs on the same side.
    */
   get contradiction(): LogContradiction | undefined {
-    const isOfLog = (side: ReadonlySet<string>): boolean => side.has('baseOffset') && side.size > 1;
-    if (isOfLog(this.#sides.low) || this.#endsInsideBatches.length > 0) return 'overlap';
+    const logIsWrong = (side: ReadonlySet<string>): boolean => side.has('baseOffset') && side.size > 1;
+    if (logIsWrong(this.#sides.low) || this.#endsInsideBatches.length > 0) return 'overlap';
     // The number of transaction markers is not known exactly.
-    return isOfLog(this.#sides.high) && !this.hasTransactions ? 'gap' : undefined;
+    return logIsWrong(this.#sides.high) && !this.hasTransactions ? 'gap' : undefined;
   }
 
   /**
@@ -134,12 +139,12 @@ export class LogEnd implements Bounds {
   get #endsInsideBatches(): WrongResponse[] {
     // The high watermark and the latest offset can both be wrong while the log is right.
     const { low } = this.#sides;
-    const isOfLog =
+    const logIsWrong =
       low.has('baseOffset') && (low.size > 1 || this.#loneFields.every((each) => each.needsFailure));
 
     return this.#outside.flatMap(({ field, value, least, wrong }) => {
       const batch = this.#batches.find((each) => each.least < value && value <= each.most);
-      if (!batch || value >= least || !isOfLog) return [];
+      if (!batch || value >= least || !logIsWrong) return [];
       const expected = `at least ${batch.most + 1}, because a batch was acknowledged at the offsets ${batch.least} to ${batch.most}`;
       const { exchange, partition } = wrong!;
       return [

@@ -1,6 +1,8 @@
 /**
  * Checks in every case that the response to a group member, or to a producer that asks for an id, fits its
- * request. A wrong id or epoch would otherwise show only as a refusal of some later request.
+ * request. A wrong id or epoch would otherwise show only as a refusal of some later request. A call
+ * `wrong(rule, field, expected)` reports a field with the requirement that it violates. Its `reach` says
+ * which later failures of the case the field can explain (wrong-response.ts).
  */
 
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';

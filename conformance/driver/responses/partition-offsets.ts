@@ -1,6 +1,9 @@
 /**
  * Checks in every case the offsets in the responses to Produce, Fetch and ListOffsets. The case has created
- * its topics, so their logs begin at 0, and its own requests show where they must end (log-end.ts).
+ * its topics, so their logs begin at 0, and its own requests show where they must end (log-end.ts). A call
+ * `wrong(rule, field, expected)` reports a field with the requirement that it violates. `end.claim` records
+ * what a field says about the end of the log, for a comparison with other fields. A finding with
+ * `needsFailure` could also be a race, and counts only if the case fails afterwards.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -32,8 +35,8 @@ interface Asked {
   readonly count: number;
 }
 
-const ofOffsets = { consequence: 'offset', reach: 'data' } as const;
-/** Before this time, no transaction ends without a request. */
+const wrongOffsetEffect = { consequence: 'offset', reach: 'data' } as const;
+/** A transaction that is older than this may have timed out, which adds a marker without any request. */
 const shortestTimeoutMs = 500;
 const latest = -1n;
 const earliest = -2n;
@@ -65,8 +68,8 @@ export class PartitionOffsets {
    * records at them cannot be compared.
    */
   get contradictions(): LogContradiction[] {
-    const ofEnds = [...this.#ends.values()].flatMap((end) => end.contradiction ?? []);
-    return [...new Set([...ofEnds, ...this.#bytes.contradictions])];
+    const endContradictions = [...this.#ends.values()].flatMap((end) => end.contradiction ?? []);
+    return [...new Set([...endContradictions, ...this.#bytes.contradictions])];
   }
 
   /** Begins to track a topic that is about to be created. */
@@ -143,7 +146,7 @@ export class PartitionOffsets {
       exchange,
       rule: 'PRD-007.1',
       partition,
-      ...ofOffsets,
+      ...wrongOffsetEffect,
       needsFailure: end.hasTransactions,
     } as const;
     if (value < 0)
@@ -175,20 +178,21 @@ export class PartitionOffsets {
    */
   #checkFetched(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, partition } = asked;
-    const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
+    const wrong = reporterOf(this.#report, exchange, row, wrongOffsetEffect);
     const highWatermark = Number(row.highWatermark);
     const stable = Number(row.lastStableOffset);
     const last = batchHeaders(row.records).headers.at(-1);
     const servedEnd = last ? last.baseOffset + last.span : 0;
     // Only a consumer with read_committed depends on the last stable offset.
-    const ofStable = exchange.body.isolationLevel === 1 ? ofOffsets : detail;
+    const stableOffsetEffect = exchange.body.isolationLevel === 1 ? wrongOffsetEffect : detail;
     const about = { exchange, rule: 'FET-009.1', partition } as const;
     const bounds = this.#boundsOf(exchange, asked);
 
     if (highWatermark < 0) wrong('FET-009.1', 'highWatermark', 'an offset', { partition });
-    else if (stable < 0) wrong('FET-009.1', 'lastStableOffset', 'an offset', { partition, ...ofStable });
+    else if (stable < 0)
+      wrong('FET-009.1', 'lastStableOffset', 'an offset', { partition, ...stableOffsetEffect });
     else if (stable > highWatermark) {
-      // Apache Kafka reads the high watermark first.
+      // Apache Kafka reads the high watermark before the last stable offset, so this can be a race.
       const more = { partition, needsFailure: true };
       if (servedEnd > highWatermark || (isSteady && highWatermark < bounds.least))
         wrong('FET-009.1', 'highWatermark', `at least lastStableOffset, ${stable}`, more);
@@ -204,15 +208,20 @@ export class PartitionOffsets {
     if (last && servedEnd >= bounds.least) end.claim({ field: 'records', value: servedEnd, ...bounds });
     if (last) this.#refuteStarts(exchange, asked);
 
-    const ofEnd = { ...about, ...ofOffsets, needsFailure: end.hasTransactions };
+    const wrongEnd = { ...about, ...wrongOffsetEffect, needsFailure: end.hasTransactions };
     const isHighWatermarkWrong =
       highWatermark < 0 ||
-      !end.claim({ field: 'highWatermark', value: highWatermark, ...bounds, wrong: ofEnd });
+      !end.claim({ field: 'highWatermark', value: highWatermark, ...bounds, wrong: wrongEnd });
     if (isHighWatermarkWrong) {
       if (stable !== highWatermark && stable >= bounds.least && stable <= bounds.most)
         end.claim({ field: 'lastStableOffset', value: stable, ...bounds });
     } else if (stable >= 0 && !end.hasTransactions)
-      end.claim({ field: 'lastStableOffset', value: stable, ...bounds, wrong: { ...about, ...ofStable } });
+      end.claim({
+        field: 'lastStableOffset',
+        value: stable,
+        ...bounds,
+        wrong: { ...about, ...stableOffsetEffect },
+      });
   }
 
   /**
@@ -240,7 +249,7 @@ export class PartitionOffsets {
   /** Checks the offset and timestamp that ListOffsets returns for the end, the start or a time. */
   #checkListed(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, partition } = asked;
-    const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
+    const wrong = reporterOf(this.#report, exchange, row, wrongOffsetEffect);
     const timestamp = asked.row.timestamp as bigint;
     const value = Number(row.offset);
 
@@ -250,7 +259,13 @@ export class PartitionOffsets {
       if (value < 0) return void wrong(rule, 'offset', 'an offset', { partition });
       if (timestamp === earliest) return void this.#checkStart(exchange, asked, row, rule, isSteady);
       if (isSteady && !(exchange.body.isolationLevel === 1 && end.hasTransactions)) {
-        const about = { exchange, rule, partition, ...ofOffsets, needsFailure: end.hasTransactions } as const;
+        const about = {
+          exchange,
+          rule,
+          partition,
+          ...wrongOffsetEffect,
+          needsFailure: end.hasTransactions,
+        } as const;
         end.claim({ field: 'offset', value, ...this.#boundsOf(exchange, asked), wrong: about });
       }
     } else if (timestamp >= 0n && value < -1) wrong('LOF-004', 'offset', 'an offset or -1');
@@ -279,7 +294,11 @@ export class PartitionOffsets {
     if (actual < 0n) return void this.#report(wrong);
     if (!isSteady) return;
     if (actual > end.most)
-      this.#report({ ...wrong, ...(field === 'offset' && ofOffsets), expected: `at most ${end.most}` });
+      this.#report({
+        ...wrong,
+        ...(field === 'offset' && wrongOffsetEffect),
+        expected: `at most ${end.most}`,
+      });
 
     const place = `${partition} ${exchange.sent.node}`;
     const open = this.#starts.get(place) ?? new Map<string, WrongResponse>();

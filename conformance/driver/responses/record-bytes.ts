@@ -21,9 +21,9 @@ const crcAt = 17;
 const headerBytes = 61;
 
 export class RecordBytes {
-  /** In the order in which they were first seen. */
+  /** The ways in which fetched records have differed, in the order in which they were first seen. */
   readonly contradictions = new Set<LogContradiction>();
-  /** By partition and base offset, until their records were compared. */
+  /** The acknowledged batches by partition and base offset, until their records were compared. */
   readonly #batches = new Map<string, Uint8Array>();
   /** A batch with one of these checksums is unchanged, even if it has replaced another one. */
   readonly #sentCrcs = new Set<number>();
@@ -97,14 +97,14 @@ function* batchesIn(records: Value | undefined): Generator<Buffer> {
 /** Names the ways in which a served record differs from the sent one. */
 function differencesOf(sent: ParsedRecord, served: ParsedRecord, hasOwnTime: boolean): LogContradiction[] {
   const namesOf = ({ headers }: ParsedRecord): string => JSON.stringify(headers.map(({ key }) => key));
-  const ofHeaders: (LogContradiction | undefined)[] =
+  const headerDifferences: (LogContradiction | undefined)[] =
     namesOf(sent) === namesOf(served)
       ? sent.headers.map(({ value }, at) => differenceOf(value, served.headers[at]!.value))
       : ['headers'];
   const names = [
     differenceOf(sent.value, served.value),
     differenceOf(sent.key, served.key),
-    ...ofHeaders,
+    ...headerDifferences,
   ].filter((name) => name !== undefined);
   if (!hasOwnTime || sent.timestamp === served.timestamp) return names;
   // With other bytes and another timestamp it is another record, and not a changed one.
@@ -149,8 +149,9 @@ function textConversionOf(name: string, sent?: Uint8Array | null, served?: Uint8
 }
 
 /**
- * Whether the bytes were decoded as UTF-8, or have their label with another suffix. Any others may be those
- * of another record.
+ * Whether the served bytes look like the sent ones after a conversion to text. Test records are a readable
+ * label and a suffix that is no valid text. So either they were decoded as UTF-8, or the label is intact and
+ * the suffix differs. Any other bytes may be those of another record.
  */
 function isTextOf(sent: Uint8Array, served: Uint8Array): boolean {
   if (Buffer.from(Buffer.from(sent).toString()).equals(served)) return true;

@@ -4,8 +4,9 @@
  * group. The report can then name the wrong field as the cause.
  *
  * Shape   responses are compared only until the first fault, or the first request that changes the cluster in
- *         another way than clients do. From then on, the checker of acknowledged data applies.
- *         judging/diagnosis/first-cause.ts decides which wrong responses count.
+ *         another way than clients do. Until then the cluster is called steady. Afterwards a separate checker
+ *         watches that acknowledged data survives. judging/diagnosis/first-cause.ts decides which wrong
+ *         responses count.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -135,7 +136,8 @@ export class ResponseChecks {
     if (this.#crossChecks > 0) this.#crossChecked.add(received);
     if (trailingBytes > 0 && request.api !== 'ApiVersions') this.#addTrailing(exchange, trailingBytes);
     this.#noteRefusal(exchange);
-    // A case that causes a failover expects these errors, and the wrong answer that it looks for is a race.
+    // Retriable errors excuse no failure after a fault in a cluster: the case then expects them, and the
+    // wrong answer that it looks for is a race.
     if (this.#hasOneBroker || !this.#hasFault()) this.#unsettled.note(exchange);
     checkEntries(exchange, this.#report);
     checkMember(exchange, this.#report);
@@ -178,8 +180,9 @@ export class ResponseChecks {
   }
 
   /**
-   * Stores a wrong response, unless an equal one is stored or the limit is reached. A cross-checked response
-   * about a partition gets the reach `value`, unless the log itself is wrong.
+   * Stores a wrong response, unless an equal one is stored or the limit is reached. An offset that the case
+   * did not rely on (see `crossChecking`) explains no other failure, so it gets the reach `value`, unless the
+   * log itself is wrong.
    */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;

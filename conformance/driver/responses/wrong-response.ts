@@ -1,4 +1,7 @@
-/** The types that the checks of response-checks.ts share: a request with its response, and a wrong field. */
+/**
+ * Every response in every case is checked for wrong fields (response-checks.ts), so that a report can name
+ * such a field as the cause when the case fails later. These are the types that those checks share.
+ */
 
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { Trigger } from '../../../spec/requirements/define.ts';
@@ -27,7 +30,9 @@ export interface Exchange extends SentRequest {
  */
 export type Reach = 'log' | 'data' | 'state' | 'value';
 
-/** Reports know such a contradiction by its key. */
+/**
+ * The common fields of a finding that the log contradicts an acknowledgement. Reports recognise it by `key`.
+ */
 export const wrongLog = {
   reach: 'log',
   key: 'wrong-log',
@@ -46,7 +51,7 @@ export interface WrongResponse {
   readonly actual: unknown;
   readonly expected: string;
   readonly consequence: Consequence;
-  /** If it takes a rarer request than the rule does. */
+  /** What it takes to cause this response, if that is rarer than the trigger of the rule. */
   readonly trigger?: Trigger;
   readonly reach: Reach;
   /** A race or a timeout could also cause it, so it counts only if the case goes wrong after it. */
@@ -55,7 +60,7 @@ export interface WrongResponse {
   readonly isText?: boolean;
   readonly isAfterFault?: boolean;
   readonly partition?: string;
-  /** See `Meaning`. */
+  /** A stable name of the check, by which a known bug refers to it. */
   readonly key?: string;
 }
 

@@ -24,6 +24,10 @@ const values = [
   `(?<lead>LEAD')(?<value>[^']+)'`,
   String.raw`(?<lead>LEAD)(?!\\")(?<value>(?:[^\s"';&|\\]|\\.)+)`,
 ];
+/**
+ * The texts that precede a password: `name=`, `name:` as in JSON or YAML, `--name`, `user_ann=` in JAAS or
+ * `;pwd=`, and an Authorization header.
+ */
 const leads = [
   String.raw`${name}\s*=\s*`,
   String.raw`${name}\\?["']?:\s*(?=\\?["'])|${name}: +`,
@@ -51,7 +55,7 @@ const inCommands = compiled([
   String.raw`(?<lead>(?<!\S)(?:-u|--user)[ =]["']?[^\s:]+:)(?!\d+\b)(?<value>[^\s"']+)`,
 ]);
 
-/** A variable or a command that a shell replaces, or a switch. */
+/** Matches values that are no password: a shell variable or substitution, a boolean, or asterisks. */
 const isNoPassword = /^(\$\w+|\$\{\w+\}|\$\(.*|true|false|\*+)$/is;
 
 /** Registers a password that directly follows `lead`. The path of a file is no password. */

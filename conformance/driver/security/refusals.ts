@@ -15,6 +15,7 @@ import { firstErrorOf } from '../responses/wrong-response.ts';
 
 type Resource = 'topic' | 'group' | 'transactional id' | 'cluster';
 
+/** The error codes …_AUTHORIZATION_FAILED, each with its kind of resource. */
 const resources: ReadonlyMap<unknown, Resource> = new Map([
   [29, 'topic'],
   [30, 'group'],
@@ -24,10 +25,12 @@ const resources: ReadonlyMap<unknown, Resource> = new Map([
 const policyForbids = 'a policy of the cluster forbids what the case needs';
 const lacks = 'the account lacks the permission';
 const policyViolation = 44;
-/** For DeleteRecords the same code means a compacted topic. */
+/** The APIs for which POLICY_VIOLATION means a policy. For DeleteRecords it means a compacted topic. */
 const withPolicy = /^(CreateTopics|CreatePartitions|DeleteTopics|(Incremental)?AlterConfigs)$/;
 
-/** The first row that fits names the operation. */
+/**
+ * The ACL operation that each API needs, perhaps only on one kind of resource. The first matching row counts.
+ */
 const operations: readonly (readonly [api: RegExp, operation: string, only?: Resource])[] = [
   [/^CreateTopics$/, 'Create'],
   [/^(DeleteTopics|DeleteRecords|DeleteGroups)$/, 'Delete'],

@@ -34,7 +34,9 @@ export class Restrictions {
   hasUnaskedReplicas = false;
   readonly #session: Session;
   readonly #users: { readonly account: Account; readonly isScramSettable: boolean }[] = [];
-  /** A permission that a request of the case has used is not missing. */
+  /**
+   * The permissions that successful requests have used. A later refusal cannot be blamed on their absence.
+   */
   readonly #used = new Set<string>();
   /** The names of the topics that responses have described, by topic id. */
   readonly #topicNames = new Map<unknown, string>();

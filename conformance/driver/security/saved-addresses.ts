@@ -11,7 +11,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-const ofProcess = new Map<string, string>();
+const savedInMemory = new Map<string, string>();
 const keyOfProcess = randomBytes(32).toString('hex');
 
 const folder = (): string =>
@@ -52,9 +52,9 @@ export function saveAddress(address: string): string {
     .digest('hex')
     .slice(0, 10);
   create(id, address);
-  ofProcess.set(id, address);
+  savedInMemory.set(id, address);
   return id;
 }
 
 /** Returns the address with this id, or `undefined` if this machine has not saved it. */
-export const savedAddress = (id: string): string | undefined => ofProcess.get(id) ?? read(id);
+export const savedAddress = (id: string): string | undefined => savedInMemory.get(id) ?? read(id);

@@ -16,7 +16,10 @@ const forms = new Set<string>();
  * for each form.
  */
 const beginnings = new Uint8Array(2 ** 20);
-/** For each secret with characters that an encoder may escape. Encoders differ in which of them they do. */
+/**
+ * For each secret with special characters, an expression that matches it however they are escaped. Encoders
+ * differ in which characters they escape.
+ */
 const escapedForms = new Map<string, RegExp>();
 /** Each phrase with its hidden form, the longest first, because one password may begin with another. */
 let phrases = new Map<string, string>();

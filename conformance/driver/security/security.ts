@@ -83,7 +83,8 @@ export class CaseSecurity implements Security {
       return oauthBearer(unsecuredToken({ sub: user, iat, exp: iat + tokenLifetimeSeconds }));
     }
     if (name === 'PLAIN') return plain(user, password!);
-    // The same in each run, so that the case can be judged again from its record.
+    // The nonce is the same in each run, so that `ktck recheck` can replay the case on its recorded
+    // responses.
     return scram({ name, user, password: password!, nonce: `ktckClientNonce${++this.#nonces}` });
   }
 

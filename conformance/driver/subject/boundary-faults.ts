@@ -1,6 +1,7 @@
 /**
- * The faults at the boundaries of a node: its connections, services and disk. Except for that of ZooKeeper's
- * writes, they know no protocol or format.
+ * The faults that ktck injects at the boundaries of a node: its connections, its disk, and the services that
+ * it uses, such as ZooKeeper or an object store. They work on any broker, because they need no knowledge of
+ * its protocols or files. Only `lost-write-responses` reads ZooKeeper's protocol.
  */
 
 /** The name under which ZooKeeper gets the faults of a service. */

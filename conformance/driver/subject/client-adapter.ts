@@ -1,8 +1,10 @@
 /**
- * The operations of an adapter for a client library. They use the lines of `stdio:`.
+ * To test a client library in any language, ktck talks to an adapter: a small program that calls that
+ * library. These are its operations, each with the JSON Schemas of its arguments and its answer (`ok`). They
+ * are exchanged as lines of JSON on standard input and output.
  *
- * Shape   no operation waits for a broker: it starts the work, and `events` returns what has come of it.
- *         An optional argument is sent only to an adapter that has named its feature in `hello`.
+ * Shape   no operation waits for a broker: it starts the work, and `events` returns what has come of it. An
+ *         optional argument is sent only to an adapter that has named its feature in `hello`.
  * Units   times are milliseconds; offsets are JSON numbers.
  * Errors  `AdapterError` for a broken adapter. It never counts against the library.
  */
@@ -29,7 +31,7 @@ export const settingValue = anyOf(text, whole(), flag);
 
 /** The settings of a client, by the names that the adapter has chosen. */
 export type LibrarySettings = Readonly<Record<string, ValueOf<typeof settingValue>>>;
-/** The values of each setting from which ktck draws. */
+/** For each setting, the values among which ktck chooses at random. */
 export type OfferedSettings = Readonly<Record<string, readonly ValueOf<typeof settingValue>[]>>;
 
 const settings: Shape<LibrarySettings> = {

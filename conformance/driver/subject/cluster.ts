@@ -85,7 +85,10 @@ export interface Cluster {
   whyUnused(fault: OfferedFault): Promise<string | undefined>;
   /** Begins a fault at the connections, the services or the disk of a node. */
   beginFault(fault: BoundaryFault): Promise<void>;
-  /** Whether a fault at the disk has met its moment. Kill the node before you end such a fault. */
+  /**
+   * Whether the event that a disk fault waits for, such as the rename of a file, has occurred. Kill the node
+   * before you end such a fault.
+   */
   hasStruck(fault: BoundaryFault): Promise<boolean>;
   /** Ends a fault, and returns whether it had an effect. */
   endFault(fault: BoundaryFault): Promise<boolean>;

@@ -1,4 +1,7 @@
-/** What a subject states about its design, as far as that decides which faults it gets and must survive. */
+/**
+ * What the broker under test (the subject) states about its design, as far as that decides which faults it
+ * gets and must survive.
+ */
 import { boundaryFaults, type OfferedFault } from './boundary-faults.ts';
 import type { Subject } from './subject.ts';
 
@@ -10,6 +13,7 @@ export interface Design {
   readonly replicationFactor: number | undefined;
   /** Whether clients see several nodes as one broker, behind a single address. */
   readonly hidesNodes: boolean;
+  /** A node that has lost its disk helps no outdated node to win an election. */
   readonly survivesWipedVoter: boolean;
   readonly syncsEveryWrite: boolean;
   readonly hasCaseInsensitiveFiles: boolean;

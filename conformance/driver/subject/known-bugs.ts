@@ -1,4 +1,7 @@
-/** Tells generators which known bugs of Apache Kafka a subject has, so that they avoid a bug only there. */
+/**
+ * Says which known bugs of Apache Kafka the broker under test has. A case that would always fail on such a
+ * bug leaves out that step, but only on the releases that have it.
+ */
 
 import knownBugs from '../../../spec/known-faults.json' with { type: 'json' };
 import { type Identifiable, statedRelease } from './apache-release.ts';

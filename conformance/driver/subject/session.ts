@@ -61,10 +61,14 @@ export interface Session {
    * test kit reads them.
    */
   readonly writesText?: boolean;
+  /** Shorter waits for the requirements that earlier cases have already seen violated after a full wait. */
   readonly overdue?: Overdue;
   /** What the cases on this cluster have found out about the subject. */
   readonly learnt?: Learnt;
-  /** The roles of the brokers, if the case has started again with the topic that it had created. */
+  /**
+   * If the cluster has placed the case's topic itself and the case has started again: that topic, and the
+   * order of the brokers that fits its replicas.
+   */
   readonly roles?: Roles | undefined;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;

@@ -85,7 +85,8 @@ export class CaseTopics {
     if (name === this.#session.existingTopic?.name) await requireEmpty(this.#client, name);
     if (options.replicas) this.#router.placedByCase.add(name);
 
-    // Settings can name brokers, which had other roles when the topic was created.
+    // If the case has started again with its brokers in another order, a setting that names brokers may now
+    // have another value than the topic has.
     const hasStaleSettings = Object.entries(options.configs ?? {}).some(
       ([key, value]) => (accepted[key] ?? value) !== value,
     );
@@ -209,7 +210,10 @@ export async function whenLed<Answer extends { readonly errorCode: number }>(
   throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });
 }
 
-/** Ends the case unless the topic of `--topic` is empty. It would blame the broker for records in it. */
+/**
+ * Ends the case unless the user's topic of `--topic` is empty, because the case would blame the broker for
+ * any records in it.
+ */
 async function requireEmpty(client: Client, topic: string): Promise<void> {
   const { errorCode, highWatermark } = await client.fetch(topic, 0, 0n, { maxWaitMs: 0 });
   if (errorCode === 0 && highWatermark === 0n) return;

@@ -62,7 +62,7 @@ const known = new WeakMap<object, Configs>();
 /** Returns the settings that a topic needs on this cluster to have Kafka's defaults. */
 export async function defaultsToSet(session: Session, connection: Requester): Promise<Configs> {
   const { capabilities, clock } = session.subject;
-  // A simulated broker has no operator.
+  // Nobody can have changed the defaults of a simulated broker.
   if (clock === 'virtual' && capabilities.has('config')) return {};
   const found = known.get(session.advertised) ?? (await findChangedDefaults(session, connection));
   known.set(session.advertised, found);

@@ -1,8 +1,9 @@
 /**
  * A case may need replicas on certain brokers, but some clusters ignore manual assignments. So a new topic in
  * Metadata is compared with what the case asked for. Where the cluster has placed the first topic itself, the
- * case starts again with its brokers in the order that gives them the expected roles. The client creates
- * later topics again until they fit.
+ * case starts again with its brokers in the order that gives them the expected roles. For example, a case
+ * wants its leader on `nodes[0]`, which is broker 1, and the cluster chooses broker 3. The case then starts
+ * again with broker 3 as `nodes[0]`. Later topics are created again until they fit.
  *
  * Errors  the case is untestable if the topic cannot get the replicas that it needs.
  */

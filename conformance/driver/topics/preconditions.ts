@@ -2,14 +2,16 @@
  * A subject may not set up what a case asks for: it ignores an assignment, or uses larger segments. This file
  * records that, so that the case can start again in a way that fits, and later cases know it from the start.
  *
- * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be
- *         replayed.
+ * Shape   a case sees what was learnt before it began, and what it learns itself, but not what concurrent
+ *         cases learn. Otherwise it could not be replayed on its recorded responses.
  */
 
 import { untestable } from '../endings.ts';
 import type { UnservedVersions } from '../subject/ranges.ts';
 
-/** What cases have found out about a cluster. */
+/**
+ * What cases have found out about a cluster. A control topic is one that is created only to find that out.
+ */
 export interface Learnt {
   /** Metadata creates the topics that it names, even if the request forbids that (META-006). */
   createsNamedTopics?: true;
@@ -23,9 +25,11 @@ export interface Learnt {
   lacksTopicIds?: true;
   /** It admits a new member of a group without MEMBER_ID_REQUIRED. */
   admitsAtOnce?: true;
-  /** Only runner/execution/version-probe.ts reads them. */
+  /**
+   * The advertised versions that get no readable response. Only runner/execution/version-probe.ts reads them.
+   */
   unserved?: UnservedVersions;
-  /** Whether a control topic has lost records by this work. */
+  /** Whether compaction, and whether retention, has removed records from a control topic. */
   compaction?: boolean;
   retention?: boolean;
 }
@@ -43,7 +47,7 @@ export interface Roles {
 
 export interface UnmetSetting {
   readonly name: string;
-  /** Otherwise it was accepted, and the topic has another value. */
+  /** Whether the broker refused the setting. If not, it accepted it, but the topic has another value. */
   readonly isRefused: boolean;
 }
 
@@ -56,8 +60,8 @@ export class Preconditions {
   again: { readonly roles?: Roles | undefined } | undefined;
   readonly #ofCluster: Learnt;
 
-  constructor(ofCluster: Learnt = {}, known = ofCluster) {
-    this.#ofCluster = ofCluster;
+  constructor(clusterFacts: Learnt = {}, known = clusterFacts) {
+    this.#ofCluster = clusterFacts;
     this.learnt = { ...known };
   }
 

@@ -54,7 +54,7 @@ export async function createTopic(
   name: string,
   options: TopicOptions,
 ): Promise<Creation> {
-  // Such a broker has no topics yet, so no case waits for Metadata to create one.
+  // A broker without both APIs cannot have topics yet, so it is no use to wait for Metadata to create one.
   if (!session.advertised.has('CreateTopics') && !session.advertised.has('Produce'))
     throw new CaseEnded({
       kind: 'inapplicable',
