@@ -1,6 +1,7 @@
 /**
- * Fills the topics before a situation, so that its fault has something to destroy. It creates a topic for
- * each state, chooses the victim, and writes the first records.
+ * Fills the topics before a test injects a fault, so that the fault has something to destroy. It creates a
+ * topic for each `State`, which is a kind of partition such as compacted or transactional. Then it chooses
+ * the victim, the broker that gets the fault, and writes the first records.
  */
 
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
@@ -10,7 +11,7 @@ import type { State } from './workload/state.ts';
 import type { StateTopic, TopicShape } from './workload/topics.ts';
 import type { Workload } from './workload/workload.ts';
 
-/** The broker that a situation is about, and a second one, which leads partitions that the first follows. */
+/** The broker that gets the fault, and a second one, which leads partitions that the first follows. */
 export interface Roles {
   readonly victim: number;
   readonly other: number;
@@ -48,6 +49,7 @@ export async function createStates(
 ): Promise<StateTopic[]> {
   const isReplicated = first.replicas > 1;
   const shapeOf = ({ replicas }: State): TopicShape => ({
+    // Three brokers give six pairs of a leader and one follower, or three leaders with two followers.
     partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
     replicationFactor: isReplicated ? replicas : workload.context.client.replicationFactor,
   });
@@ -99,8 +101,8 @@ export async function writeFirstRecords(workload: Workload, coordinator: number)
 }
 
 /**
- * Measures a write to all partitions, and keeps only the first ones if that is slow. A situation has about a
- * hundred such writes.
+ * Measures a write to all partitions, and keeps only the first ones if that is slow. The test of one fault
+ * makes about a hundred such writes.
  */
 async function dropLogsIfSlow({ context, plain, logs }: Workload): Promise<void> {
   const { client } = context;

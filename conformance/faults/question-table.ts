@@ -1,9 +1,9 @@
 /**
- * The table of the questions: the requests that a situation sends before, during and after its fault, with
- * their checks. The records of each partition are checked in any case (`questions/audit.ts`).
- *
- * A row says at which moments it is asked, and knows nothing of the fault. Its expected answers come from
- * what the clients have sent and were told, or from what an undisturbed broker has answered.
+ * Lists the questions that a test asks the brokers before, during and after a fault. A question is a group of
+ * requests with their checks, and `checks` names its requirements. `open` prepares it before the fault, and
+ * returns what to do at each of those moments. No question knows which fault is injected. Its expected
+ * answers come from what the clients have sent and were told, or from what an undisturbed broker has
+ * answered. The records of each partition are checked in any case (`questions/audit.ts`).
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';

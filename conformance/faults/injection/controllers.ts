@@ -1,6 +1,8 @@
 /**
- * The ways in which a cluster gets a new controller. They are also injected while a broker is away, so that
- * the new controller finds partitions without a leader, and ISRs that have shrunk.
+ * Forces a cluster to elect a new controller, by a kill, a clean restart or a pause of the active one. A
+ * `Situation` is the running test of one fault, with its brokers and clients. These changes are also made
+ * while a broker is away, so that the new controller finds partitions without a leader, and ISRs that have
+ * shrunk.
  *
  * No progress is required during a change. The recovery shows whether the last controller has taken over.
  */

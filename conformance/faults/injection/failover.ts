@@ -2,7 +2,9 @@
  * Waits for the failover after the loss of a broker: for new leaders, smaller ISRs and serving coordinators.
  *
  * A failover is promised only if one broker is lost and all replicas were in sync. In any other case a
- * timeout fails no requirement.
+ * timeout fails no requirement: the wait is then a `preparation`, and not `promised`. A `Situation` is the
+ * running test of one fault, and its victim is the broker that gets the fault. A log is a partition with what
+ * its clients know of it. It is durable with three replicas and min.insync.replicas=2.
  */
 
 import { preparation, promised } from '../../driver/waits.ts';
@@ -80,7 +82,8 @@ export async function untilFailedOver(situation: Situation): Promise<void> {
 }
 
 /**
- * Waits until each replicated partition has a leader and an ISR without the lost brokers, if ISR-008 applies.
+ * Waits until each replicated partition has a leader and an ISR without the lost brokers, if the subject must
+ * follow that rule (ISR-008).
  */
 async function untilShrunk(situation: Situation, after: string): Promise<void> {
   const { brokers, workload, context, away } = situation;
@@ -94,8 +97,8 @@ async function untilShrunk(situation: Situation, after: string): Promise<void> {
 }
 
 /**
- * Waits briefly for the coordinators, and leaves out groups and transactions if they do not serve. Their own
- * cases wait in full; here they must not delay the other questions.
+ * Waits briefly for the coordinators, and leaves out groups and transactions if they do not serve. The cases
+ * about coordinators wait in full; here they must not delay the other checks.
  */
 async function probeCoordinators(situation: Situation): Promise<void> {
   const { brokers, workload, context } = situation;
@@ -115,8 +118,8 @@ async function probeCoordinators(situation: Situation): Promise<void> {
 
 /**
  * Returns whether all replicated partitions get running leaders, and otherwise notes that checks are left
- * out. They need not: other brokers that were away may have left the ISR, and a cut may spare the link to the
- * controller.
+ * out. A correct cluster need not elect them: other brokers that were away may have left the ISR, and a cut
+ * may spare the link to the controller.
  */
 export async function mayHold(situation: Situation): Promise<boolean> {
   const isLed = await areLedSoon(

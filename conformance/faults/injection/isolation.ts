@@ -1,6 +1,8 @@
 /**
  * Cuts a leader off from the other nodes while clients still reach it. It cannot know that it was replaced,
- * and must still acknowledge nothing that its successor lacks, also after its own timers have expired.
+ * and must still acknowledge nothing that its successor lacks, also after its own timers have expired. That
+ * broker is called the victim. A `Situation` is the running test of one fault, and its logs are the
+ * partitions that it writes to.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describedMs } from '../../testkit/cluster/broker-timers.ts';
@@ -13,9 +15,15 @@ import { mayHold } from './failover.ts';
 import { effectiveCut } from './node-faults.ts';
 import { leaveWaitingWrites, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
-/** Apache Kafka looks for lagging followers twice in `replica.lag.time.max.ms`. */
+/**
+ * The multiple of `replica.lag.time.max.ms` after which a leader tries to shrink its ISR at the latest.
+ * Apache Kafka looks for lagging followers twice in that time.
+ */
 const lagsUntilShrunk = 1.5;
-/** Without that setting the timers of a leader are taken to be like those of its followers. */
+/**
+ * If the broker does not describe that setting, its timers are taken to expire within this many times the
+ * duration of the failover.
+ */
 const failoversUntilExpired = 2;
 const shortestCutMs = 6_000;
 /** The limit for a cut. It suffices for the default replica.lag.time.max.ms of Apache Kafka. */
@@ -47,7 +55,8 @@ export async function isolate(situation: Situation): Promise<void> {
 
   const isReplaced = await mayHold(situation);
   const failoverMs = isReplaced ? (await nowMs(situation)) - beganMs : 0;
-  // A leader that acknowledges too early shows the cut only by being replaced.
+  // A leader that still acknowledges acks=−1 and is not replaced may not be cut off at all. The test then
+  // counts as not having caused its fault.
   if (!isReplaced && acknowledged.some(({ state }) => isDurable(state))) situation.miss(effectiveCut);
   if (isReplaced && !context.cluster.linksCarryMetadata) await holdFault(situation);
   else for (let count = 0; count < 3; count++) await writeOnce(situation);

@@ -1,6 +1,7 @@
 /**
  * Makes messages between nodes arrive late, when the state that they describe is gone. One direction of a
- * link holds its bytes during an event, such as a restart, and delivers them afterwards.
+ * link holds its bytes during an event, such as a restart, and delivers them afterwards. A `Situation` is the
+ * running test of one fault, and its victim is the broker at one end of the link.
  *
  * No progress is required while the link is held. The bytes are not read, so any protocol between nodes will
  * do.
@@ -34,7 +35,7 @@ function linksOf({ context, victim, other }: Situation, direction: Direction): [
 
 /**
  * Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes.
- * Without such links, or if cuts have no effect, it only notes that the situation was missed.
+ * Without such links, or if cuts have no effect, it only notes that the fault could not be caused.
  */
 export async function holdDuring(situation: Situation, direction: Direction, event: Event): Promise<void> {
   const { cluster, client } = situation.context;

@@ -1,6 +1,8 @@
 /**
- * Moves leaders and replicas by reassignments and elections, as operators do. A subject need not obey, so the
- * functions return what has moved.
+ * Moves leaders and replicas by reassignments and elections, as operators do. A cluster need not obey, so the
+ * functions return what has moved. The `Workload` is the clients of a test with their partitions, each of
+ * which is a `KnownLog`. Its `rules` say which requirements protect the records, and change with the first
+ * move.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -147,7 +149,8 @@ export async function changeReplicas(
   const { brokers } = workload;
   const logs = [...assignments.keys()];
   if (!workload.offers('AlterPartitionReassignments') || logs.length === 0) return false;
-  // Its end would not show.
+  // The end of the reassignment would not show in Metadata that has an incomplete ISR, or that lists every
+  // node as a replica.
   if (brokers.hasIncompleteIsr || (await listsEveryNode(workload.context, brokers))) return false;
 
   for (const log of logs) log.wasReassigned = true;

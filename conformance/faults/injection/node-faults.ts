@@ -1,6 +1,9 @@
 /**
- * Injects the faults of `situation-table.ts`. Most use only a kill, a pause or a wipe of a broker, and assume
- * no separate controller, so that they work on any design of a cluster.
+ * Injects faults into the nodes of a cluster, each for a `Situation`: the running test of one fault
+ * (`situation-table.ts`). The victim is the broker that gets the fault, and `other` a second one. Most faults
+ * use only a kill, a pause or a wipe, and assume no separate controller, so that they work on any design of a
+ * cluster. `holdFault` waits for the failover, and lets the clients work while the fault lasts. `ask` sends
+ * the requests that check the brokers. `situation.miss` notes that the fault could not be caused.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -17,17 +20,22 @@ import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './mov
 import { loseWithRequests, noteDivergence, pauseFollowersAndWrite, writeOnce } from './unreplicated.ts';
 
 const lateMs = 700;
-/** A wait that outlasts a short timeout for the transfer of a snapshot. */
+/**
+ * How long the victim stays paused, so that the transfer of a snapshot to it times out if that timeout is
+ * short.
+ */
 const transferMs = 6_000;
 /** The time in which a broker begins to catch up, but cannot finish. */
 const catchUpMs = 10;
-/** The repair must come before the start of a node times out. */
+/**
+ * How long a starting node may stay silent before the test goes on. It is less than the timeout of the start.
+ */
 const silentStartMs = 20_000;
 export const effectiveCut =
   'a cut with an effect: the isolated leader still acknowledges records. Brokers must reach each other only ' +
   'at the ports in KTCK_NODES_… or KTCK_ADVERTISED_PORT_…';
 
-/** Moves each leader to the next replica in the ISR, and holds that situation. */
+/** Moves each leader to the next replica in the ISR, and lets the clients work there. */
 export async function moveAllLeaders(situation: Situation): Promise<void> {
   const moved = await moveLeaders(situation.workload, toNext);
   if (moved.length === 0) situation.miss('the move of leaders, which the cluster did not make');
@@ -61,7 +69,7 @@ export async function restart(situation: Situation, how: 'kill' | 'stop'): Promi
   await loseWithRequests(situation, how, situation.victim);
 }
 
-/** Kills, stops or pauses the victim, and holds that situation through the failover. */
+/** Kills, stops or pauses the victim, and keeps it away through the failover. */
 export async function keepAway(situation: Situation, how: 'kill' | 'stop' | 'pause'): Promise<void> {
   await loseWithRequests(situation, how, situation.victim);
   if (how === 'stop') await expectHandOver(situation);
@@ -150,7 +158,8 @@ async function returnBeforeFailover(situation: Situation, led: Logs): Promise<vo
 }
 
 /**
- * Retires the partitions whose only replica is on the victim, and the clients of unreplicated coordinators.
+ * Stops using the partitions whose only replica is on the victim, and the clients of unreplicated
+ * coordinators, because their data may rightly be lost.
  */
 function giveUpUnreplicated(situation: Situation): void {
   const { workload, victim } = situation;
@@ -240,7 +249,7 @@ export async function areCutsEffective(situation: Situation): Promise<boolean> {
   return ![...errors.values()].includes(NONE);
 }
 
-/** Delays or cuts the link from the victim to another broker, and writes and asks meanwhile. */
+/** Delays or cuts the link from the victim to another broker, and writes and checks meanwhile. */
 export async function disturbLink(situation: Situation, how: 'slow' | 'cut'): Promise<void> {
   const { context, victim, other } = situation;
   if (!(await areCutsEffective(situation))) situation.miss(effectiveCut);
@@ -307,8 +316,8 @@ export async function killWithController(situation: Situation): Promise<void> {
 }
 
 /**
- * Changes the controller in each way, and holds the situation. Of three or more controllers, the last active
- * one stays away meanwhile.
+ * Changes the controller in each way, and lets the clients work. Of three or more controllers, the last
+ * active one stays away meanwhile.
  */
 export async function replaceController(situation: Situation): Promise<void> {
   const { cluster, client } = situation.context;

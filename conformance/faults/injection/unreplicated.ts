@@ -2,7 +2,9 @@
  * Gives a leader work that a fault interrupts: requests that are still open, and records that its followers
  * lack. A leader must later truncate such records, and must not have acknowledged them.
  *
- * No response is due. What is acknowledged or read must stay true.
+ * The leader need not respond, but whatever it acknowledges or serves must stay in the log. A `Situation` is
+ * the running test of one fault. A log is a partition with what its clients know of it, and `log.observe`
+ * checks fetched records against that.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -36,7 +38,10 @@ const shortTimeoutMs = 100;
 const longTimeoutMs = 120_000;
 /** The number of batches with acks=1. They fill more than a small segment. */
 const weakBatches = 9;
-/** The number of waiting writes: more than the entries with which a successor begins its term. */
+/**
+ * The number of writes that wait at a cut-off leader: more than the entries with which its successor begins
+ * its term.
+ */
 const waitingWrites = 4;
 
 const highest = (times: readonly bigint[]): bigint => times.reduce((a, b) => (a > b ? a : b), 0n);
@@ -194,6 +199,7 @@ export async function writeUnreplicated(
   for (const log of logs) log.divergesAt ??= log.end;
 
   const isStored = (errorCode: number): boolean => errorCode === errorCodes.NONE;
+  // The logs that still accept writes with acks=1.
   let weak = logs.filter(({ state }) => !state.hasOnlyFullAcks);
   for (let count = 0; count < weakBatches; count++) {
     const batches = await workload.plain.nextAll(weak, 3, { acks: 1, isLate: true });
@@ -224,6 +230,8 @@ export async function writeUnreplicated(
   const visible = logsWhere(await fetchAll(leader, logs, ({ end }) => end), (row, log) =>
     log.observe(row, 0).some(({ value }) => !known.get(log)!.has(value ?? '')),
   );
+  // Only the records that were just written with `isLate` have such a late timestamp. If ListOffsets finds
+  // one, they are visible.
   const afterAll = highest([...logs.map(({ newest }) => newest + 300_000n), afterEarlier]);
   const found = logsWhere(
     await listAll(leader, weak, afterAll),

@@ -1,9 +1,10 @@
 /**
- * The table of the administrative changes that a broker misses while it is away. `topic-changes.ts` makes
- * them, and checks that the broker has caught up with them after its return.
+ * The table of the administrative changes that a broker, the victim, misses while a fault keeps it away.
+ * `topic-changes.ts` makes them, and checks that the broker has caught up with them after its return.
  *
  * A row has one or two changes of one resource. Each is requested once, and adds what the brokers are asked
- * about afterwards. A new partition joins the workload, so that all other questions are asked about it too.
+ * about afterwards. A new partition joins the workload (the partitions that the test writes to), so that it
+ * gets all other checks too.
  */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { allBrokers, BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -29,7 +30,10 @@ export interface NamedTopic {
   readonly state: State;
 }
 
-/** One series of changes. The topic `passing` does not exist before it. */
+/**
+ * One series of changes. Its topics are named after what happens to them. `passing` is created and deleted
+ * again within the series.
+ */
 export interface Series {
   readonly situation: Situation;
   readonly topics: Readonly<Record<'deleted' | 'recreated' | 'grown' | 'passing', NamedTopic>>;

@@ -1,5 +1,9 @@
 /**
- * Asks the questions of a situation at each moment, and audits its partitions.
+ * Checks the brokers during a situation, which is the test of one fault. A question is a group of requests
+ * with their checks (`question-table.ts`). It can act at three moments: `anyTime`, also during the fault;
+ * `settled`, when the partitions have leaders; and `atEnd`, after the repair. An audit reads a partition (a
+ * log) and checks its records. It also runs the derivations: lookups, such as the offset for a timestamp,
+ * whose answers follow from those records.
  *
  * A question that ends with an error must not stop the others, so each runs as its own part of the work. A
  * question counts as answered only if it has compared a response since the fault began.
@@ -17,7 +21,7 @@ import { isUnanswered } from '../workload/writers.ts';
 import { askLeader, auditLog } from './audit.ts';
 import type { Derivation } from './derived-answers.ts';
 
-/** Enough for a broker to get its next metadata, or the response to its next Fetch. */
+/** The time in which a broker gets its next metadata, or the response to its next Fetch. */
 const soonMs = 6_000;
 const firstWriteMs = 2_000;
 
@@ -35,6 +39,8 @@ export async function askSettled(
 ): Promise<void> {
   const { brokers, workload, options, victim } = situation;
   const derivations = derivationsOf(situation);
+  // If an earlier fault on these topics has had all checks, only the lookups at the returned victim are
+  // checked.
   if (!options.isLaterStep || !workload.movesLeaders) await auditLogs(situation, logs, derivations);
   else if (brokers.isWhole) await auditLogs(situation, await ledBy(brokers, logs, victim), derivations);
   else await auditLogs(situation, logs);
@@ -121,8 +127,9 @@ async function viewsOfLeaders({ brokers }: Situation, logs: Logs): Promise<ByLog
 }
 
 /**
- * Whether this audit checks the lookups in this log. In a later step the states that differ
- * only in their replication take turns, because their leaders store and search alike.
+ * Whether this audit checks the lookups in this log. If an earlier fault on the same topics has had all
+ * checks, the kinds of partitions that differ only in their replication take turns, because their leaders
+ * store and search alike.
  */
 function hasTurn({ options, workload }: Situation, { state }: KnownLog): boolean {
   if (!options.isLaterStep || !needsIsr(state)) return true;

@@ -1,6 +1,9 @@
 /**
  * The audit: reads one partition from its leader, and checks it against everything that its clients have sent
- * and were told. It finds the records that a fault has lost, changed or repeated.
+ * and were told. It finds the records that a fault has lost, changed or repeated. `KnownLog` has the clients'
+ * knowledge, and a `Snapshot` is what the leader serves. A derivation checks a lookup whose answer follows
+ * from the batches, such as the offset for a timestamp. A failed `log.check` retires the log, which ends its
+ * checks; a failed `log.advise` does not. `log.rules` names the requirements that apply after the last fault.
  *
  * The high watermark and the last stable offset may come to their values with a delay. Retention, compaction
  * and elections go on during an audit, so an answer that does not fit the log counts only if the log is the
@@ -51,7 +54,7 @@ export async function auditLog(
   checkRecords(log, snapshot);
   checkAppendTimes(log, snapshot);
   checkLastStableOffset(log, snapshot, stableFrom);
-  // The other partitions would each wait as long.
+  // End the whole audit, because each other partition would wait just as long for its leader to catch up.
   if (!hasCaughtUp(log, snapshot, stableFrom) && log.isRetired) throw new CaseEnded({ kind: 'stopped' });
   return await checkDerived(workload, log, snapshot, derivations);
 }
@@ -181,7 +184,7 @@ function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapsh
 
   const offsets = new Map(records.map(({ value, offset }) => [value, offset]));
   const repeated = records.filter(({ value, offset }) => offsets.get(value) !== offset);
-  // Only a retry shows that the leader recognises one.
+  // Finding no duplicate proves nothing without a retry of a batch, so the check is marked as vacuous.
   log.check(
     log.rules.knowsRetry,
     `the records that ${log.name} has twice`,

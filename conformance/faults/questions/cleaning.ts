@@ -1,4 +1,8 @@
-/** A fault may leave a log that the cleaner or retention never visits again. No other answer shows that. */
+/**
+ * A fault may leave a log that the cleaner or retention never visits again, and no response would show that.
+ * So after the fault is repaired, this check writes enough to close the active segments, and waits until the
+ * older records that are due have been removed.
+ */
 import type { Moments, Situation } from '../situation.ts';
 import { compactedSegmentMs } from '../state-table.ts';
 import type { KnownLog } from '../workload/known-log.ts';
@@ -20,6 +24,8 @@ async function dueIn(log: KnownLog, end: bigint): Promise<bigint[] | undefined> 
 /** Checks at the end that compaction and retention still remove the records that are due. */
 export function cleaning({ workload, context }: Situation): Moments {
   const { compactionMs, retentionMs } = context.cluster.waits;
+  // Whether the cleanup of this log runs often enough to wait for: by the subject's stated wait, or by a
+  // setting of the test.
   const isFrequent = ({ state }: KnownLog): boolean =>
     ((state.cleanup === 'compaction' ? compactionMs : retentionMs) ?? Number.POSITIVE_INFINITY) <= 15_000 ||
     (state.cleanup === 'compaction' ? 'log.cleaner.backoff.ms' : 'log.retention.check.interval.ms') in
@@ -37,7 +43,7 @@ export function cleaning({ workload, context }: Situation): Moments {
       const ends = logs.map(({ end }) => end);
       // A broker may measure the age of a segment with its own clock.
       if (logs.length > 0) await context.client.sleep(compactedSegmentMs);
-      // More than retention keeps, and so more than the active segment.
+      // 28 batches are more than retention keeps, and so more than the active segment holds.
       await workload.fill(logs, 28);
 
       for (const [at, log] of logs.entries()) {

@@ -1,6 +1,7 @@
 /**
- * The questions to coordinators and controllers after a fault: whether a group still has its member and its
- * offsets, and whether producer ids are still new.
+ * Checks coordinators and controllers after a fault: whether a group still has its member and its offsets,
+ * and whether producer ids are still new. Each function prepares its check before the fault, and returns
+ * hooks: `anyTime` is called also during the fault, and `settled` when the partitions have leaders.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { promised } from '../../driver/waits.ts';
@@ -35,7 +36,7 @@ export function groups(situation: Situation): Moments {
     return isAllowed(found);
   };
 
-  // After a wrong offset the next question would wait as long.
+  // It stays false after one wrong offset, because each further check would wait just as long.
   let keepsTransactionalOffsets = true;
   return {
     async settled() {

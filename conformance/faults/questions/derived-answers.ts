@@ -20,12 +20,13 @@ import type { Snapshot } from '../workload/snapshot.ts';
 import type { Workload } from '../workload/workload.ts';
 import { nameOf, noResponse } from '../workload/writers.ts';
 
+/** The arguments of one check: requirement, description, actual value, expected value and meaning. */
 export type Comparison = Parameters<Check>;
 
 /** The partition as its leader has just served it, and the means to compare further answers with that. */
 export interface Asked extends Snapshot {
   readonly log: KnownLog;
-  /** Deleted records may have returned (DRC-002). */
+  /** A broker was killed, so records that DeleteRecords had removed may have returned (DRC-002). */
   readonly isAfterKill: boolean;
   /** Selects a few of the items, spread over the list. */
   sample<Item>(items: readonly Item[], count: number): Item[];
@@ -93,6 +94,7 @@ async function askOnce(
   return comparisons;
 }
 
+/** A successful row, to pass to `compare` where the error code of the response is not to be looked at. */
 export const served = { errorCode: errorCodes.NONE };
 
 export const larger = (one: bigint, other: bigint): bigint => (one > other ? one : other);

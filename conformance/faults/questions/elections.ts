@@ -1,6 +1,7 @@
 /**
- * A tool that balances leaders asks for elections at any time: while a broker is away, and before it has
- * caught up.
+ * Requests preferred elections during the test of a fault, as a tool that balances leaders does at any time:
+ * while a broker is away, and before it has caught up. The hook `anyTime` is called also during the fault,
+ * and `settled` when the partitions have leaders.
  */
 
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -32,7 +33,7 @@ export function elections(situation: Situation): Moments {
   const { workload, brokers } = situation;
   if (!workload.movesLeaders) return {};
 
-  // Other questions need the first partitions with the leaders that the situation has given them.
+  // The first two partitions keep their leaders, because other checks rely on those.
   const logs = workload.intact
     .slice(2)
     .filter(({ state }) => state.cleanup === 'nothing' && !state.isIdle && state.producers !== 'plain');

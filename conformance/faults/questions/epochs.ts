@@ -1,6 +1,9 @@
 /**
  * Checks what a leader says about leader epochs against the epochs in its batches. Followers and consumers
- * truncate by these answers, so a wrong epoch cache loses records or keeps diverged ones.
+ * truncate by these answers, so a wrong epoch cache loses records or keeps diverged ones. Each function gets
+ * the partition as its leader has just served it (`Asked`); `end` is its high watermark. `compare(row,
+ * requirement, what, actual, expected)` notes a check, and takes an error in the response `row` for the
+ * actual value. `served` stands for a row without an error.
  */
 import { lastOffset } from '../../wire/batch.ts';
 import type { KnownLog } from '../workload/known-log.ts';
@@ -26,7 +29,8 @@ export async function epochEnds({
 
   const changes = batches
     .map((last, at) => ({ last, next: batches[at + 1] }))
-    // Deleted records can return without their epochs.
+    // After a kill, records below the log start offset can return, while their epochs are gone from the
+    // cache.
     .filter(({ last }) => lastOffset(last) >= log.startAtMost && last.partitionLeaderEpoch >= 0)
     .filter(({ last, next }) => last.partitionLeaderEpoch < (next?.partitionLeaderEpoch ?? leaderEpoch));
   for (const { last, next } of new Set([...sample(changes, 2), ...changes.slice(-3)])) {

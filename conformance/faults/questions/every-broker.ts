@@ -1,6 +1,8 @@
 /**
- * The questions that go to each broker, whichever role it has. A client with outdated metadata may ask any
- * broker at any time, and must not get a false answer.
+ * The checks that a test sends to each broker during and after a fault, whichever role the broker has. A
+ * client with outdated metadata may ask any broker at any time, and must not get a false answer. Each check
+ * returns hooks: `anyTime` is called also during the fault, and `settled` when the partitions have leaders. A
+ * log is one partition, and `log.advise(requirement, what, actual, expected)` records a comparison about it.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -43,8 +45,8 @@ export function metadata(situation: Situation): Moments {
   const { workload, brokers, context } = situation;
   const leaders = new Map<string, number>();
   /**
-   * The last leaders while all brokers ran. Only a preferred one is replaced for no other reason than its
-   * loss.
+   * By partition and broker, the last leader while all brokers ran, or −1 if it was not the preferred one.
+   * Only for a preferred leader does a new leader show that the cluster has noticed its loss.
    */
   const before = new Map<string, number>();
 

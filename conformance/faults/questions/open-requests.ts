@@ -1,6 +1,9 @@
 /**
- * The questions about connections, waiting requests and fetch sessions that begin before a fault and are used
- * after it. A broker that has lost its leadership meanwhile must not serve them as before.
+ * Checks connections, waiting requests and fetch sessions that begin before a fault and are used after it. A
+ * broker that has lost its leadership meanwhile must not serve them as before. Each check opens them at once,
+ * and returns the hook `settled`, which is called whenever the partitions have leaders again. The victim is
+ * the broker that gets the fault. A log is one partition, and `log.advise(requirement, what, actual,
+ * expected)` records a comparison about it.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
@@ -23,7 +26,7 @@ import { ledElsewhere } from './every-broker.ts';
 
 /** A waiting Fetch that has no response after a third of this time was not woken. */
 const longWaitMs = 30_000;
-/** A wait that outlasts any situation. */
+/** A wait that outlasts the whole test. */
 const endlessWaitMs = 600_000;
 
 /**

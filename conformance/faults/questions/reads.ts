@@ -1,6 +1,8 @@
 /**
  * Checks a leader's answers to Fetch, ListOffsets and DescribeProducers against the batches that it has just
- * returned. Each exported function is a derivation of `derived-answers.ts`.
+ * returned. Each exported function gets the partition as the leader has served it (`Asked`), with its log
+ * start offset `start`, last stable offset `stable` and high watermark `end`. `compare(row, requirement,
+ * what, actual, expected)` notes a check, and takes an error in the response `row` for the actual value.
  */
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -40,8 +42,9 @@ export async function logEnds({ log, leader, start, stable, end, compare }: Aske
 }
 
 /**
- * Fetches the last record of the first aborted transaction. FAULT-9 affects only later ones, so a broker that
- * exposes any aborted record fails here, before its failure could look like that bug.
+ * Fetches the last record of the first aborted transaction. A known bug of Apache Kafka (FAULT-9) affects
+ * only later ones, so a broker that exposes any aborted record fails here, before its failure could look like
+ * that bug.
  */
 async function readFirstAbort({
   log,

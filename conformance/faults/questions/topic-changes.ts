@@ -1,7 +1,7 @@
 /**
  * A broker that was away learns of many administrative changes at once, and may apply them wrongly. This
- * question makes a drawn series of changes during the fault, and checks at the end that all brokers give the
- * same answers.
+ * check makes a series of changes in random order while a fault keeps the broker away, and checks at the end
+ * that all brokers give the same answers.
  *
  * The series has the first change of each row of `admin-changes.ts`, and then the second one. So a broker
  * that catches up gets each first change before each second one.
@@ -12,7 +12,10 @@ import type { Moments, Situation } from '../situation.ts';
 import { isDurable, type State } from '../workload/state.ts';
 import { changesOfCluster, changesOfTopics, type Query, type Series, topicShape } from './admin-changes.ts';
 
-/** Creates and fills three topics, which the series changes during the fault. */
+/**
+ * Creates and fills three topics. It returns hooks: `settled` makes the changes once the fault has begun and
+ * the partitions have leaders, and `atEnd` compares the brokers after the repair.
+ */
 export async function topicChanges(situation: Situation): Promise<Moments> {
   const { workload, context } = situation;
   const first = workload.logs[0]!.state;

@@ -1,6 +1,8 @@
 /**
- * The questions about writes after a fault. A new leader must know the producers and the settings of its
- * predecessor, so that it accepts and refuses the same batches.
+ * Checks writes after a fault. A new leader must know the producers and the settings of its predecessor, so
+ * that it accepts and refuses the same batches. Each check returns the hook `settled`, which is called
+ * whenever the partitions (logs) have leaders again. The victim is the broker that gets the fault.
+ * `expectSoon` repeats a request until it has the expected result, and otherwise fails the requirement.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -19,9 +21,9 @@ const flaws = [
 ] as const;
 
 /**
- * Checks that leaders recognize retries, refuse wrong sequences and epochs, and accept new batches. One
- * producer writes only before the situation, so its state must outlast all that follows. Another one gets its
- * id before the situation, and writes only after it.
+ * Checks that leaders recognize retries, refuse wrong sequences and epochs, and accept new batches. The
+ * producer `dormant` adds records only before the fault, so its state must outlast all that follows. The
+ * producer `late` gets its id before the fault, and writes only after it.
  */
 export async function writes(situation: Situation): Promise<Moments> {
   const { workload, brokers } = situation;
@@ -54,7 +56,7 @@ export async function writes(situation: Situation): Promise<Moments> {
           logs.filter((log) => lasting.includes(log)),
         );
 
-      // Some leader epochs have no records.
+      // Leave out every third partition, so that some leader epochs have no records.
       const written = logs.filter((_, at) => (at + workload.audits) % 3 > 0);
       const ofLate = written.filter((log) => lasting.includes(log));
       await late?.writeAll(ofLate, 1);
