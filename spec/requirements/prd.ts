@@ -194,8 +194,10 @@ export const prd = area('PRD', {
   'PRD-018': must({
     title: 'A batch larger than segment.bytes is rejected',
     text: `A batch that is larger than segment.bytes, although within max.message.bytes, MUST get
-      RECORD_LIST_TOO_LARGE (18) and MUST NOT be appended.`,
-    why: `A batch is never split over two segments. Redpanda raises a small segment size to its minimum.`,
+      RECORD_LIST_TOO_LARGE (18) and MUST NOT be appended. A batch that exceeds both limits MUST get
+      MESSAGE_TOO_LARGE (10).`,
+    why: `A batch is never split over two segments. The Java producer splits a batch only after MESSAGE_TOO_LARGE.
+      Redpanda raises a small segment size to its minimum.`,
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
