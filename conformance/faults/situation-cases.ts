@@ -13,6 +13,7 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import type { CaseContext, CaseDefinition, StepContext } from '../case.ts';
 import { consequenceOf } from '../driver/checks/consequences.ts';
 import { differenceOf } from '../driver/checks/difference.ts';
+import type { Expect } from '../driver/checks/expect.ts';
 import { meaningOf } from '../driver/checks/meaning.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import { grantedMsOf } from '../driver/stall-rule.ts';
@@ -24,7 +25,7 @@ import { type FilledTopics, SharedTopics } from './shared-topics.ts';
 import { Situation, type SituationDefinition } from './situation.ts';
 import { missingApis, needsOf, type SituationName, situationNames, situations } from './situation-table.ts';
 import { states } from './state-table.ts';
-import { questionsOfEveryStep, type SituationStep, stepOf } from './step-table.ts';
+import { firstSteps, questionsOfEveryStep, type SituationStep, stepOf } from './step-table.ts';
 import type { Check, WorkloadContext } from './workload/context.ts';
 import { topicsOf } from './workload/requests.ts';
 import { afterLoss, afterMove, afterRestart, idsOf, mayViolate, undisturbed } from './workload/rules.ts';
@@ -125,12 +126,31 @@ export async function runOnNewTopics(
   const { isController } = stepOf(context.axis.situation) ?? {};
   const roles = await fillStates(workload, wantedStates(context, offered), isController);
 
-  const situation = new Situation(workload, { ...roles, asksBefore: true, random: context.random });
+  const situation = new Situation(workload, {
+    ...roles,
+    asksBefore: true,
+    random: context.random,
+    changesSecurity: true,
+  });
   await runAndReport(context, situation, rows, (name) => name === (question ?? name));
 
   // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
   if (failed.size === 0) await workload.topics.delete(workload.topics.created.slice(1));
   if (situation.missed && rows.length === 1) context.untestable(`the case needs ${situation.missed}`);
+}
+
+/**
+ * Runs one situation with plain records and one question, for a case that needs a special cluster. The
+ * requirements that this case does not declare get a verdict only if they are violated.
+ */
+export async function runWithOneQuestion(
+  context: CaseContext,
+  name: SituationName,
+  question: string,
+): Promise<void> {
+  const { undeclared } = context.expect;
+  const expect = Object.assign(((...check) => undeclared(...check)) as Expect, { undeclared });
+  await runOnNewTopics({ ...context, expect, axis: { question } }, [situations[name]], states.slice(0, 1));
 }
 
 /**
@@ -155,6 +175,7 @@ async function runOnSharedTopics(
     asksBefore: true,
     random: context.random,
     isLaterStep: own !== 'all',
+    changesSecurity: !firstSteps.includes(step),
     isShort: returns === 'after its session',
   });
   await runAndReport(context, situation, rows, isAsked);

@@ -67,6 +67,8 @@ export interface SituationOptions {
    * lookups, if leaders move on request.
    */
   readonly isLaterStep?: boolean;
+  /** Whether a broker that is away also misses changes of credentials and ACLs. The quick tests omit them. */
+  readonly changesSecurity?: boolean;
   /** Draws the order of administrative changes. Without it, the same steps of a model get the same order. */
   readonly random?: (bound: number) => number;
 }

@@ -11,7 +11,9 @@ import { allBrokers, BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/conf
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { askController, isListed, type View, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf, Partition } from '../../testkit/cluster/partition-requests.ts';
+import { aclsIn, allow, filterFor, textsOf } from '../../testkit/security/acls.ts';
 import { byName, component, ofClient, set, type Values } from '../../testkit/security/quotas.ts';
+import { deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
 import { reassign } from '../injection/moves.ts';
 import type { Situation } from '../situation.ts';
 import type { State } from '../workload/state.ts';
@@ -19,7 +21,7 @@ import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
 
 /** A request that each broker must eventually answer in the same way. */
 export interface Query {
-  readonly requirement: 'GUA-010' | 'TOP-010.2' | 'QTA-023';
+  readonly requirement: 'GUA-010' | 'TOP-010.2' | 'QTA-023' | 'AUN-019' | 'AUN-020' | 'ACL-020' | 'ACL-023';
   read(node: number): Promise<unknown>;
   /** The answer, if it follows from what the cluster has confirmed. */
   readonly expected?: unknown;
@@ -48,6 +50,8 @@ type Settings = Readonly<Record<string, string | null>>;
 
 export const topicShape = { partitions: 1, replicationFactor: 3 };
 const minimumIsr = 'min.insync.replicas';
+const credentialOf = (user: string): string => `the SCRAM credential of the user *-${user}`;
+const aclOf = (user: string): string => `the ACL of the user *-${user}`;
 
 export const changesOfTopics: readonly (readonly Change[])[] = [
   [(series) => deleteTopic(series, series.topics.deleted)],
@@ -76,6 +80,15 @@ export const changesOfCluster: readonly (readonly Change[])[] = [
     (series) => setQuotas(series, { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
     (series) => setQuotas(series, { consumer_byte_rate: null }),
   ],
+];
+
+/**
+ * The changes of SCRAM credentials and ACLs. Each row creates two entries for users that never connect, and
+ * then deletes one. A subject that refuses the creation, for example without an authorizer, is not asked.
+ */
+export const changesOfSecurity: readonly (readonly Change[])[] = [
+  [createCredentials, (series) => undoNow(series, credentialOf('deleted'))],
+  [createAcls, (series) => undoNow(series, aclOf('deleted'))],
 ];
 
 /** Reduces a topic's Metadata to its id and its number of partitions, or to `unknown`. */
@@ -296,4 +309,63 @@ async function setQuotas({ situation, topics, queries, undo }: Series, values: V
   if (!(await send(values))) return;
   undo.set(clientId, async () => await send({ producer_byte_rate: null, consumer_byte_rate: null }));
   queries.set('the quotas of a client id', { requirement: 'QTA-023', read });
+}
+
+/** Undoes a change as a part of the series, if that change was made. */
+async function undoNow({ undo }: Series, what: string): Promise<void> {
+  await undo.get(what)?.();
+}
+
+/** Creates a SCRAM credential for the users `kept` and `deleted`. */
+async function createCredentials({ situation, topics, queries, undo }: Series): Promise<void> {
+  const { workload, brokers } = situation;
+  if (!workload.offers('AlterUserScramCredentials', 'DescribeUserScramCredentials')) return;
+
+  for (const [user, requirement] of [
+    ['kept', 'AUN-019'],
+    ['deleted', 'AUN-020'],
+  ] as const) {
+    const name = `${topics.passing.name}-${user}`;
+    const creation = { upsertions: [upsertion(name, 'SCRAM-SHA-256', `password of ${name}`)], deletions: [] };
+    const removal = { upsertions: [], deletions: [deletion(name, 'SCRAM-SHA-256')] };
+    const read = async (node: number): Promise<unknown> => {
+      const response = await brokers.call(node, 'DescribeUserScramCredentials', { users: [{ name }] }, 0);
+      if (response?.errorCode !== NONE) return undefined;
+      return response.results.flatMap(({ credentialInfos }) => credentialInfos);
+    };
+
+    const response = await askController(brokers, 'AlterUserScramCredentials', 0, creation);
+    if (response?.results[0]?.errorCode !== NONE) return;
+    undo.set(
+      credentialOf(user),
+      async () => await askController(brokers, 'AlterUserScramCredentials', 0, removal),
+    );
+    queries.set(credentialOf(user), { requirement, read });
+  }
+}
+
+/** Creates an ACL for the users `kept` and `deleted`, on a group that no client joins. */
+async function createAcls({ situation, topics, queries, undo }: Series): Promise<void> {
+  const { workload, brokers } = situation;
+  if (!workload.offers('CreateAcls', 'DeleteAcls', 'DescribeAcls')) return;
+
+  for (const [user, requirement] of [
+    ['kept', 'ACL-020'],
+    ['deleted', 'ACL-023'],
+  ] as const) {
+    const name = `${topics.passing.name}-${user}`;
+    const acl = allow({ principal: `User:${name}` }, 'Describe', 'Group', name);
+    const read = async (node: number): Promise<unknown> => {
+      const response = await brokers.call(node, 'DescribeAcls', filterFor(acl), 3);
+      return response?.errorCode === NONE ? textsOf(aclsIn(response)) : undefined;
+    };
+
+    const response = await askController(brokers, 'CreateAcls', 3, { creations: [acl] });
+    if (response?.results[0]?.errorCode !== NONE) return;
+    undo.set(
+      aclOf(user),
+      async () => await askController(brokers, 'DeleteAcls', 3, { filters: [filterFor(acl)] }),
+    );
+    queries.set(aclOf(user), { requirement, read });
+  }
 }

@@ -10,7 +10,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { chanceOf } from '../../driver/chance.ts';
 import type { Moments, Situation } from '../situation.ts';
 import { isDurable, type State } from '../workload/state.ts';
-import { changesOfCluster, changesOfTopics, type Query, type Series, topicShape } from './admin-changes.ts';
+import {
+  changesOfCluster,
+  changesOfSecurity,
+  changesOfTopics,
+  type Query,
+  type Series,
+  topicShape,
+} from './admin-changes.ts';
 
 /**
  * Creates and fills three topics. It returns hooks: `settled` makes the changes once the fault has begun and
@@ -60,8 +67,9 @@ export async function topicChanges(situation: Situation): Promise<Moments> {
 async function makeChanges(series: Series): Promise<void> {
   const { workload, brokers, options } = series.situation;
   const { random = chanceOf(workload.audits, 'changes') } = options;
+  const ofCluster = [...changesOfCluster, ...(options.changesSecurity ? changesOfSecurity : [])];
   for (const turn of [0, 1]) {
-    const rows = [...changesOfTopics, ...(brokers.isWhole ? [] : changesOfCluster)];
+    const rows = [...changesOfTopics, ...(brokers.isWhole ? [] : ofCluster)];
     while (rows.length > 0) await rows.splice(random(rows.length), 1)[0]![turn]?.(series);
   }
 }

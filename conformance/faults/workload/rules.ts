@@ -43,7 +43,14 @@ export const undisturbed: Rules = {
 };
 
 /** The workload can show that these requirements are violated, but not that they are met. */
-export const mayViolate: readonly RequirementId[] = ['IDM-004', 'QTA-023'];
+export const mayViolate: readonly RequirementId[] = [
+  'IDM-004',
+  'QTA-023',
+  'AUN-019',
+  'AUN-020',
+  'ACL-020',
+  'ACL-023',
+];
 
 /** Returns the requirements that apply after the restart of a partition's only replica. */
 export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({
