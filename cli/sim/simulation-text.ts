@@ -93,9 +93,10 @@ export function missingIn(
     // The fault `start`, a broker that starts late, occurs only with some seeds, so it is not required.
     ...kinds.filter((kind) => kind !== 'start').flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
   ]);
+  const leastOf = (name: CountName): number => (name === 'powerFailures' ? 1 : least);
   return [...wanted]
-    .filter((name) => counts[name] < (name === 'powerFailures' ? 1 : least))
-    .map((name) => `${counts[name]} ${countNames[name]}, not ${least}`);
+    .filter((name) => counts[name] < leastOf(name))
+    .map((name) => `${counts[name]} ${countNames[name]}, not ${leastOf(name)}`);
 }
 
 /** Says how many transitions of each state table were taken, and which were not. */
