@@ -3,16 +3,15 @@
  *         another version is refused with a sentence that names the file.
  * Method  the commands of ktck, with a broker that fails one case; its baseline is edited as a user would.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Parser } from 'tap-parser';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runInProcess } from '../tests/support/in-process.ts';
+import { folderOfFile, folderOfTest } from '../tests/support/temporary-folder.ts';
 import { readBaseline } from './io/baseline-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-baseline-');
 const list = join(folder, 'ktck.baseline.yaml');
 
 const ktck = (...args: string[]) => runInProcess(folder, args);
@@ -85,8 +84,7 @@ test('open entries outlive a narrow run, and a case names its entries', { timeou
 });
 
 test('verify finds a report of --out, and writes into its folder if it cannot write to .ktck', async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-read-only-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = folderOfTest('ktck-read-only-');
   writeFileSync(join(cwd, '.ktck'), '');
   cpSync(join(folder, 'report'), join(cwd, 'own'), { recursive: true });
   const { status, stdout } = await runInProcess(cwd, ['verify', 'builtin:self/out-of-order']);

@@ -5,16 +5,15 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../adapters/common/own-command.ts';
 import { leftOutOf } from '../conformance/judging/attempts.ts';
 import { isThorough } from '../tests/support/sim-run.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-loop-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-loop-');
 const limits = { timeout: 600_000 };
 
 function ktck(words: string, status: number): string {

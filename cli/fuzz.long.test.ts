@@ -1,14 +1,12 @@
 /** Tests how `ktck fuzz` keeps to its budget, on the simulated reference. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runInProcess } from '../tests/support/in-process.ts';
+import { folderOfTest } from '../tests/support/temporary-folder.ts';
 import { readReport } from './io/read-report.ts';
 
 test('after the budget, a sequence has as many rounds as in an ordinary run', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-fuzz-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = folderOfTest('ktck-fuzz-');
   const id = 'properties/fault-rounds-on-one-broker';
   const roundsOf = async (command, ...flags) => {
     const words = [command, 'builtin:reference', '--select', id, '--seed', '1', '--out', command, ...flags];

@@ -1,14 +1,13 @@
 /** Tests how `ktck history check` reads a file. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { limits } from '../conformance/driver/limits.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 import { historyCommand } from './commands/history.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-history-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-history-');
 const poll = '{"op":"poll","process":"c","topic":"t","partition":0,"records":[[0,"a"]]}\n';
 
 async function check(text: string): Promise<unknown> {

@@ -3,16 +3,15 @@
  * needs another tool.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 import { explanationOf } from './commands/explain.ts';
 import { parseSubjectFile } from './subjects/subject-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-cli-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-cli-');
 const out = join(folder, 'report');
 
 function ktck(

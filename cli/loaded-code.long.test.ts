@@ -4,16 +4,15 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../adapters/common/own-command.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 import { packageFolder } from './tool.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-loaded-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-loaded-');
 
 const hook = `const urls = [];
   require('node:module').registerHooks({ load: (url, context, next) => (urls.push(url), next(url, context)) });

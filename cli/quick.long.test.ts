@@ -1,18 +1,17 @@
 /** Tests `ktck run --quick` with the other flags of a run, on the simulated reference. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { sequencesWithIsr } from '../conformance/faults/rounds/short-sequences.ts';
 import { caseName } from '../conformance/judging/result.ts';
 import { caseIndex } from '../conformance/runner/case-index.ts';
 import { faultRounds } from '../conformance/runner/scheduling/quick-tests.ts';
 import { runInProcess } from '../tests/support/in-process.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 import { readReport } from './io/read-report.ts';
 import { chosenCases } from './run/chosen-cases.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-quick-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-quick-');
 
 const ktck = (...args: string[]) => runInProcess(folder, args);
 const run = (out: string, ...args: string[]) => ktck('run', 'builtin:reference', '--out', out, ...args);

@@ -1,15 +1,12 @@
 /** `ktck run --cases` passes a saved scenario only if it has performed every step. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { endAll, start } from '../tests/support/children.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-saved-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = folderOfFile('ktck-saved-');
+afterAll(endAll);
 
 const adapter = join(folder, 'adapter.mjs');
 const source = new URL('../tests/support/one-file-log.ts', import.meta.url);

@@ -4,17 +4,16 @@
  * Method  the commands of ktck, with a broker that fails some cases of one suite.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { caseName, restartTest } from '../conformance/judging/result.ts';
 import { storedReport } from '../conformance/reports/result-fields.ts';
 import { runInProcess } from '../tests/support/in-process.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 import { readReport } from './io/read-report.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-shards-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-shards-');
 
 const ktck = (...args: string[]) =>
   // A budget counts from the start of the process.

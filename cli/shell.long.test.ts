@@ -3,14 +3,13 @@
  * Method  real processes over unpacked directories of Apache Kafka.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { imageFiles } from '../conformance/inspect/archive.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-shell-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-shell-');
 const SNAPSHOT = '__cluster_metadata-0/00000000000000000258-0000000003.checkpoint';
 const FIRST_SEGMENT = '__cluster_metadata-0/00000000000000000000.log';
 

@@ -4,20 +4,19 @@
  *         tests/package covers step 1.
  */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readMutants } from '../conformance/mutants/source/catalogue.ts';
 import { writeScript } from '../tests/support/cluster-guide.ts';
 import { clone } from '../tests/support/example-project.ts';
+import { folderOfFile } from '../tests/support/temporary-folder.ts';
 
 const steps = readFileSync(join(import.meta.dirname, 'tutorial.md'), 'utf8').split(/^## \d\. /m);
 const blocksOf = (step: number, language: string): string[] =>
   Array.from(steps[step].matchAll(new RegExp(`^\`{3}${language}\\n(.*?)^\`{3}`, 'gms')), ([, text]) => text);
 
-const parent = mkdtempSync(join(tmpdir(), 'ktck-tutorial-'));
-afterAll(() => rmSync(parent, { recursive: true, force: true }));
+const parent = folderOfFile('ktck-tutorial-');
 
 /** Creates an empty project. */
 function project() {

@@ -1,13 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../tests/support/temporary-folder.ts';
 import { changesIn } from './changed-files.ts';
 
 test('finds the committed, edited, deleted and new files of a branch', () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-test-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = folderOfTest('ktck-test-');
   const settings = '-c user.name=test -c user.email=test@example.org -c commit.gpgsign=false';
   const git = (line) => execFileSync('git', `${settings} ${line}`.split(' '), { cwd, stdio: 'ignore' });
   const write = (text, ...names) => names.map((name) => writeFileSync(join(cwd, name), text));

@@ -4,17 +4,15 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../tests/support/temporary-folder.ts';
 
 test.each([
   ['test-external.ts', '--only'],
   ['flakiness.ts', '--subject'],
 ])('an interrupted run of %s ends with 130', { timeout: 60_000 }, async (program, flag) => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-interrupted-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = folderOfTest('ktck-interrupted-');
   const words = [join(import.meta.dirname, program), flag, 'builtin:reference'];
   const run = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
   const ended = once(run, 'exit');

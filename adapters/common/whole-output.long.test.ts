@@ -1,13 +1,12 @@
 /** The file with the output of a node stays within its limits, and keeps the beginning and the end. */
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { keepSecret } from '../../conformance/driver/security/secrets.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { WholeOutput } from './whole-output.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-whole-output-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-whole-output-');
 const mebibyte = 2 ** 20;
 const chunk = `${'x'.repeat(63)}\n`.repeat(1024);
 

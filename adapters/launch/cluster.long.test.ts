@@ -1,25 +1,24 @@
 /** Tests clusters that the runner starts, by `launch` and by `commands`. */
 import { execSync } from 'node:child_process';
-import fs, { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { CaseSubject } from '../../conformance/runner/execution/case-subject.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { smallNode, watchedCommands } from '../../tests/support/small-node.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { freePorts } from '../common/processes.ts';
 import { isListening } from '../tcp/discover.ts';
 import { tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { launchAdapter } from './launch-adapter.ts';
 import type { LaunchOptions } from './launch-options.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-cluster-'));
+const cwd = folderOfFile('ktck-cluster-');
 writeFileSync(join(cwd, 'node.cjs'), smallNode);
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 afterEach(() => vi.unstubAllEnvs());
 
 const argv = [process.execPath, 'node.cjs'];

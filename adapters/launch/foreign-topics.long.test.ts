@@ -2,13 +2,13 @@
  * Goal    a started cluster that has data of the user is refused, and keeps that data.
  * Method  the reference, by commands that ignore KTCK_DATA_DIR and use a directory of the test.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { smallNode, watchedCommands } from '../../tests/support/small-node.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { subjectOf } from '../common/subject.ts';
 import { execAdapter } from '../exec/exec-adapter.ts';
@@ -16,8 +16,7 @@ import { withEmptyCluster } from '../plug-in/empty-cluster.ts';
 import { askOnce } from '../tcp/discover.ts';
 import { launchAdapter } from './launch-adapter.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-foreign-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-foreign-');
 
 /**
  * Starts the reference on a directory, writes a record to each of these topics, and returns `look`'s result.

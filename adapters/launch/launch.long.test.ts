@@ -5,11 +5,11 @@
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { livingStates } from '../common/process-states.ts';
 import { freePorts } from '../common/processes.ts';
 import { CommandedNode } from './commanded-node.ts';
@@ -36,9 +36,8 @@ createServer((socket) => socket.on('error', () => {}).on('data', (request) => {
 })).listen(port, host);
 `;
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-launch-'));
+const folder = folderOfFile('ktck-launch-');
 writeFileSync(join(folder, 'broker.cjs'), program);
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 beforeEach(() => rmSync(join(folder, 'pids'), { force: true }));
 
 const shell = (script: string): string[] => ['sh', '-c', script];

@@ -5,13 +5,12 @@ import {
   linkSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import {
   filesIn,
   rangesIn,
@@ -21,8 +20,7 @@ import {
   whyNoPowerLoss,
 } from './unsynced-data.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'ktck-power-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = folderOfFile('ktck-power-');
 const onExt4 = test.skipIf((await whyNoPowerLoss(root)) !== undefined);
 const block = Buffer.alloc(65_536, 1);
 

@@ -1,19 +1,16 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { greeting } from '../../reference/testing/zookeeper-rig.ts';
 import { frameOf } from '../../reference/zookeeper/client/client-codec.ts';
 import { opCodes } from '../../reference/zookeeper/wire/messages.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { ownCommand } from '../common/own-command.ts';
 import { connected } from '../common/sockets.ts';
 import { launchAdapter } from './launch-adapter.ts';
 import { providedZooKeeper } from './zookeeper-server.ts';
 
-const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-zookeeper-limits-'));
-afterAll(() => rmSync(workDirectory, { recursive: true }));
+const workDirectory = folderOfFile('ktck-zookeeper-limits-');
 
 const setAcl = Buffer.concat([greeting, frameOf(1, opCodes.setAcl, () => undefined)]);
 const limit = /^A node needs setACL, which the built-in ZooKeeper of ktck does not support/;

@@ -1,13 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../../tests/support/temporary-folder.ts';
 
 /** What the adapter prints, and then its default export or its error. */
 function loaded(source, type = 'module') {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-import-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = folderOfTest('ktck-import-');
   const paths = { '@/*': ['./*'], '@lib': ['./lib.ts'] };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ type }));
   writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions: { paths } }));

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../../tests/support/temporary-folder.ts';
 import { loadAdapter } from './load-adapter.ts';
 
 test('an adapter may name its capabilities as earlier releases did', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-adapter-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderOfTest('ktck-adapter-');
   const file = join(folder, 'adapter.mjs');
   writeFileSync(
     file,

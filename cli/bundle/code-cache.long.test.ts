@@ -6,19 +6,17 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { cacheFolder } from './cache-folder.ts';
 import { cachedScript } from './code-cache.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'ktck-code-cache-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderOfFile('ktck-code-cache-');
 afterEach(() => {
   vi.unstubAllEnvs();
   vi.restoreAllMocks();

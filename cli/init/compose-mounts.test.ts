@@ -1,17 +1,16 @@
 /** The files of `ktck init compose` let the tests write to nothing of the user, and accept no loss. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { installComposeStandIn, writeComposeFile } from '../../tests/support/compose-stand-in.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
 import { composeStarter } from './compose-starter.ts';
 
-const tools = mkdtempSync(join(tmpdir(), 'ktck-mounts-'));
+const tools = folderOfFile('ktck-mounts-');
 const folder = join(tools, 'project');
-afterAll(() => rmSync(tools, { recursive: true, force: true }));
 
 mkdirSync(join(folder, 'empty'), { recursive: true });
 const files = [

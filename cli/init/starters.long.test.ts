@@ -3,20 +3,19 @@
  * runs them.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { composeExamples, outcomeOf } from '../../tests/support/compose-files.ts';
 import { installComposeStandIn, writeComposeFile } from '../../tests/support/compose-stand-in.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { explainFile } from '../subjects/explain-file.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
 import { composeStarter } from './compose-starter.ts';
 import { brokerStarter, clusterStarter } from './starter.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-init-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-init-');
 
 // cluster-compose.external.ts has the real Compose.
 installComposeStandIn(folder);

@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { emptyBaseline } from '../../conformance/judging/baseline.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { readBaseline, writeBaseline } from './baseline-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderOfFile('ktck-baseline-');
 
 function read(text: string) {
   writeFileSync(join(folder, 'baseline.yaml'), text);

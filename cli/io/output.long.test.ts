@@ -6,9 +6,8 @@
 
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { h } from '../../conformance/reports/html/element.ts';
 import { documentOf } from '../../conformance/reports/html/html.ts';
 import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
@@ -16,9 +15,9 @@ import { takeLock } from '../../reference/hosts/node/ports/node-disk-lock.ts';
 import { start } from '../../tests/support/children.ts';
 import { runInProcess } from '../../tests/support/in-process.ts';
 import { everyNth } from '../../tests/support/sim-run.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 
-const cwd = fs.mkdtempSync(join(tmpdir(), 'ktck-output-'));
-afterAll(() => fs.rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-output-');
 const read = (name: string): string => fs.readFileSync(join(cwd, name), 'utf8');
 const files = (): string[] => fs.readdirSync(cwd, { recursive: true, encoding: 'utf8' }).sort();
 

@@ -4,14 +4,13 @@
  * Method  a real run of one case; its report is damaged as an interrupted copy or another version would be.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { hasReportSoFar, readReport } from './read-report.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-reports-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-reports-');
 const [good, bad] = [join(folder, 'good'), join(folder, 'bad')];
 
 function ktck(...args: string[]) {

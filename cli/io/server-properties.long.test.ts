@@ -2,14 +2,13 @@
  * Goal: the files that come with Apache Kafka give the node that they describe, and one that cannot be
  * honoured is refused.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { optionsOfFile } from './server-properties.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'ktck-properties-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = folderOfFile('ktck-properties-');
 
 function read(text: string | Buffer, overrides = {}) {
   const path = join(directory, 'server.properties');

@@ -4,19 +4,18 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { styleText } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { program } from '../ktck.ts';
 import { forTerminal } from './standard-streams.ts';
 
 const text = 'MARK\u001b[2J\u009b\u202e\r\n::error::x ##[error]';
 const json = JSON.stringify(text);
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-text-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-text-');
 
 const adapter = `
 import { defineAdapter } from '${new URL('../../conformance/driver/subject/plug-in.ts', import.meta.url)}';

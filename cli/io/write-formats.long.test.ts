@@ -4,13 +4,12 @@
  * Method  real processes and a broker that fails one case.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-formats-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-formats-');
 
 function run(subject: string, formats: readonly string[], env: object = {}) {
   const flags = formats.flatMap((format) => ['--format', format]);

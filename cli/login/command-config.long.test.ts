@@ -2,17 +2,16 @@
  * Tests that client configurations are read as Kafka's tools and librdkafka read them, in the forms in which
  * people save them.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { makeAuthority } from '../../adapters/common/certificates.ts';
 import { textOf } from '../../conformance/driver/sasl/mechanism.ts';
 import { tokenEndpoint } from '../../tests/support/logins.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { readCommandConfig } from './command-config.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-login-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-login-');
 
 async function read(content: string | Buffer) {
   const path = join(folder, 'client.properties');

@@ -1,13 +1,13 @@
 /** Tests `explain` and `repro` for known bugs. A mutant with the same bug stands in for Apache Kafka. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { bugEntries, entryMarkdown } from '../../conformance/reports/bug-entries.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { explanationOf } from '../commands/explain.ts';
 import { bugNamed } from '../explain/known-bug.ts';
 import { endingText } from '../run/run-ending.ts';
@@ -15,8 +15,7 @@ import { adapterFor } from '../subjects/subjects.ts';
 import { bugEnding, runBug } from './known-bug.ts';
 import { stagedCases } from './staged-cases.ts';
 
-const parent = mkdtempSync(join(tmpdir(), 'ktck-test-'));
-afterAll(() => rmSync(parent, { recursive: true }));
+const parent = folderOfFile('ktck-test-');
 
 const screen = { columns: 200, write: () => undefined };
 const mutant = 'builtin:mutant/LOF-003-e';

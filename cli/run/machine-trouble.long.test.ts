@@ -4,10 +4,10 @@
  */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { resultOfAttempt } from '../../conformance/judging/verdict/result-of.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { MachineWatch, watchingMachine } from './machine-watch.ts';
 
 const late = { diag: 'no-answer' };
@@ -51,8 +51,7 @@ test('a full disk explains nothing about a broker that ktck has not started', as
   ).toBeUndefined();
 });
 
-const cwd = fs.mkdtempSync(join(tmpdir(), 'ktck-machine-'));
-afterAll(() => fs.rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-machine-');
 
 /** The first partition of a case fills the disk, and that ends the broker. Waits for its return are short. */
 const smallDisk = `

@@ -2,18 +2,17 @@
  * Tests what `ktck run` prints, and to which stream. The simulator makes the output the same in every run.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { checked } from '../../conformance/runner/testing/made-results.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { readReport } from '../io/read-report.ts';
 import { endingText } from './run-ending.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-test-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = folderOfFile('ktck-test-');
 
 function ktck(line) {
   const words = [join(import.meta.dirname, '../ktck.ts'), ...line.split(' ')];

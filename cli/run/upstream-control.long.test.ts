@@ -3,14 +3,14 @@
  * `ktck init proxy` work.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { faultyBroker } from '../../tests/support/faulty-broker.ts';
+import { folderOfTest } from '../../tests/support/temporary-folder.ts';
 import { proxyStarter } from '../init/starter.ts';
 import { stepsFor } from '../subjects/additions.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
@@ -76,8 +76,7 @@ test('doctor suggests nothing for a proxy that its subject file refuses', async 
 });
 
 test('the example proxy is restarted with the brokers behind it', { timeout: 300_000 }, () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-proxy-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = folderOfTest('ktck-proxy-');
   const ktck = (words) =>
     spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, encoding: 'utf8' });
   ktck('init proxy');

@@ -2,20 +2,19 @@
  * Goal: `ktck sim` gives the same runs on threads, and repeats saved ones. Method: short simulations without
  * faults.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { clientNames } from '../../reference/simulation/clients/client-node.ts';
 import { faultKinds, tieredFaultKinds } from '../../reference/simulation/planned-fault.ts';
 import { planRun } from '../../reference/simulation/run-plan.ts';
 import { shrink } from '../../reference/simulation/shrink.ts';
 import { simulate } from '../../reference/simulation/simulation.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { readSimulation, saveSimulation } from './saved-simulation.ts';
 import { runAll } from './simulations.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-sim-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-sim-');
 
 const planOf = (seed: number) => ({
   ...planRun({ brokers: 3, seed, durationMs: 1_000, kinds: [] }),

@@ -1,13 +1,12 @@
 /** Tests how a command line finds the subject file, and what it says about settings without effect. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { chosenAdapter } from './chosen-adapter.ts';
 import { choiceOf } from './subject-flags.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-flags-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-flags-');
 const [path, program] = [join(folder, 'ktck.subject.yaml'), join(folder, 'my-broker')];
 writeFileSync(program, '');
 writeFileSync(

@@ -1,6 +1,5 @@
 /** Tests that the subject files of cluster-setups.md are read or run. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { zookeeperStarter } from '../../cli/init/starter.ts';
@@ -9,12 +8,10 @@ import { launchOf } from '../../cli/subjects/subject-settings.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { endAll, start } from '../../tests/support/children.ts';
 import { fileInGuide } from '../../tests/support/cluster-guide.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-guide-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(out, { recursive: true, force: true });
-});
+const out = folderOfFile('ktck-guide-');
+afterAll(endAll);
 
 const formOf = (title: string): string => fileInGuide(`ktck.subject.yaml, ${title}`);
 

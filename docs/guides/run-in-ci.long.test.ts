@@ -5,14 +5,14 @@
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { toolVersion } from '../../cli/tool.ts';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 
 const ktck = join(import.meta.dirname, '../../cli/ktck.ts');
-const folder = mkdtempSync(join(tmpdir(), 'ktck-ci-'));
+const folder = folderOfFile('ktck-ci-');
 const page = readFileSync(join(import.meta.dirname, 'run-in-ci.md'), 'utf8');
 const snippets = Object.fromEntries(
   Array.from(page.matchAll(/```yaml\n# (\S+)\n(.*?)```/gs), ([, file, text]) => [file, parse(text)]),
@@ -42,7 +42,6 @@ beforeAll(() => {
   put('ktck.baseline.yaml', 'schemaVersion: 1\nfailures: []\n');
   expect(spawnSync('tar', ['-czf', 'kit.tar.gz', kit], { cwd: folder }).status).toBe(0);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([
   [github, 'summary.md', /^## kafka-tck/],

@@ -1,10 +1,10 @@
 /** Tests that the samples in "Use the fixtures" are rows of their files, and runs its test in Python. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../../tests/support/temporary-folder.ts';
 
 const spec = join(import.meta.dirname, '../../spec');
 const guide = readFileSync(join(import.meta.dirname, 'use-the-fixtures.md'), 'utf8');
@@ -32,8 +32,7 @@ test.each(samples.map(([, path, sample]) => [path, sample]))(
 
 /** Runs the command of the guide in a project whose installed package has the files of this clone. */
 function runInPython(source) {
-  const project = mkdtempSync(join(tmpdir(), 'ktck-fixtures-'));
-  onTestFinished(() => rmSync(project, { recursive: true }));
+  const project = folderOfTest('ktck-fixtures-');
   const dist = join(project, 'node_modules/kafka-tck/dist');
   mkdirSync(dist, { recursive: true });
   symlinkSync(spec, join(dist, 'spec'));

@@ -3,10 +3,10 @@
  * Method  one list of expectations, run over both; then what only the simulated one can do: lose, tear, fill
  *         up.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { wallMs } from '../core/base/ids.ts';
 import type { Disk } from '../core/ports/disk.ts';
 import { nodeDisk } from '../hosts/node/ports/node-disk.ts';
@@ -14,8 +14,7 @@ import { SimDisk } from '../hosts/sim/sim-disk.ts';
 import { seededRandom } from './disk-random.ts';
 import { codeOf } from './fault-code.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'ktck-disk-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = folderOfFile('ktck-disk-');
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

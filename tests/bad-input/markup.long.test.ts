@@ -3,13 +3,10 @@
  * Method  runs on the simulated reference, behind a proxy that adds markup of every format to the strings of
  *         its responses. The formats are read by marked, libxml2, tap-parser and JSON.parse.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { XmlDocument } from 'libxml2-wasm';
 import { marked, type Token } from 'marked';
 import { Parser } from 'tap-parser';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import type { Report } from '../../conformance/judging/report.ts';
@@ -22,9 +19,9 @@ import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import type { Tree, Value } from '../../conformance/wire/tree.ts';
 import { allProfiles } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-markup-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-markup-');
 
 /** Short enough that no format cuts it. */
 const markup = '![MARK](http://127.0.0.1:1) **b** `<mark/>"|\nok 1 #\n# h';

@@ -3,10 +3,7 @@
  * message, of a metadata batch or of its memory. The client gets an error or a closed connection, other
  * clients are served, and the next start can read the metadata log.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Draft, Messages } from '../../reference/core/protocol/codec.ts';
 import { codec } from '../../reference/core/protocol/codec.ts';
@@ -14,6 +11,7 @@ import { decodeResponseHeader, encodeRequest } from '../../reference/core/protoc
 import { WireClient } from '../../reference/testing/wire-client.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import { end, endAll, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const LONGEST = 32_767;
 const MARK = 'x'.repeat(LONGEST);
@@ -24,7 +22,7 @@ const INVALID_CONFIG = 40;
 const TOO_LARGE = 18;
 const header = { correlationId: 7, clientId: 'hostile' };
 const limits = { timeout: 120_000 };
-const data = mkdtempSync(join(tmpdir(), 'ktck-requests-'));
+const data = folderOfFile('ktck-requests-');
 let node: Awaited<ReturnType<typeof startReference>>;
 let healthyClient: WireClient;
 
@@ -37,7 +35,6 @@ beforeAll(async () => {
 afterAll(async () => {
   healthyClient.close();
   await endAll();
-  rmSync(data, { recursive: true, force: true });
 });
 
 const topic = (name: string, configs: readonly { name: string; value: string }[] = []) => ({

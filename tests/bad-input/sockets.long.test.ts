@@ -4,16 +4,15 @@
  * process has no more sockets and hardly more memory than before. `KTCK_CONNECTIONS=10000` opens more
  * connections.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
 import { end, endAll, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 import { damaged, someDamage, TOPIC, wellFormed } from './frames.ts';
 
 const CONNECTIONS = Number(process.env.KTCK_CONNECTIONS ?? 1_000);
@@ -23,7 +22,7 @@ const WAVE = 50;
 const MEGABYTE = 1024 * 1024;
 const GROWTH_CEILING_BYTES = 120 * MEGABYTE;
 const limits = { timeout: 120_000 };
-const data = mkdtempSync(join(tmpdir(), 'ktck-sockets-'));
+const data = folderOfFile('ktck-sockets-');
 
 let node: Awaited<ReturnType<typeof startReference>>;
 let healthyClient: WireClient;
@@ -40,7 +39,6 @@ beforeAll(async () => {
 afterAll(async () => {
   healthyClient.close();
   await endAll();
-  rmSync(data, { recursive: true, force: true });
 });
 
 /** Checks that another client gets its response. */

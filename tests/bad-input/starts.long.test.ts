@@ -4,8 +4,6 @@
  */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
@@ -13,12 +11,10 @@ import { afterAll, expect, test } from 'vitest';
 import { batchOf } from '../../reference/testing/replica-rig.ts';
 import { ConnectionEnded, WireClient } from '../../reference/testing/wire-client.ts';
 import { endAll, start, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-starts-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = folderOfFile('ktck-starts-');
+afterAll(endAll);
 
 test('reports a locked directory and a port in use', { timeout: 120_000 }, async () => {
   const data = join(folder, 'held');

@@ -4,10 +4,9 @@
  *         command.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { readReport } from '../../cli/io/read-report.ts';
@@ -24,9 +23,9 @@ import { advertisedVersions } from '../../spec/protocol/api-keys.ts';
 import { runInProcess } from '../support/in-process.ts';
 import { openInSharedThread } from '../support/shared-thread.ts';
 import { allProfiles, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-losses-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-losses-');
 // A process can load a file of cases only once, and `fuzz` ends its process.
 const ktck = async (...words) =>
   words.includes('--cases') || words[0] === 'fuzz'

@@ -1,19 +1,18 @@
 /** The accounts of ten mistakes of replicated brokers, on processes that the example subject file starts. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Permits } from '../../conformance/driver/permits.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 import { everyNth } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const cwd = join(import.meta.dirname, '../..');
-const folder = mkdtempSync(join(tmpdir(), 'ktck-accounts-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-accounts-');
 const clusters = new Permits(3);
 
 const lost = /offset \d+ (is missing|again)|at offset \d+, not/;

@@ -3,10 +3,7 @@
  * Method  whole runs in the simulator on mutants and on brokers with changed messages. `KTCK_SEED` draws
  *         mutants, selections and budgets.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { upgraded } from '../../cli/io/earlier-reports.ts';
@@ -27,9 +24,9 @@ import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase } from '../../spec/features/index.ts';
 import { allProfiles, isCheap, isThorough, lotOf, repeating, seed } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-assessment-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-assessment-');
 const screen = { columns: 200, isTTY: false, colour: false, write() {} };
 
 /** A budget ends when the test after `tests` begins, so that the speed of the machine does not matter. */

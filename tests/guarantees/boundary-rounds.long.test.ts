@@ -3,10 +3,9 @@
  * processes.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
@@ -24,6 +23,7 @@ import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts'
 import operationSchema from '../../spec/schemas/operation.schema.json' with { type: 'json' };
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 const stepsOf = (...faults) => faults.map((fault) => ({ do: 'boundary', fault, at: 'next', choice: 0 }));
 
@@ -187,8 +187,7 @@ test('a node that is not listed again after the loss of a service fails GUA-008'
 });
 
 test('the nodes of ktck init shared-storage get faults behind their address', { timeout: 300_000 }, () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-shared-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = folderOfTest('ktck-shared-');
   const ktck = (words) =>
     spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, encoding: 'utf8' });
   const scenario = scenarioOf(faultRounds.at(-1), stepsOf('hidden-kill', 'hidden-pause', 'lost-responses'));

@@ -2,9 +2,6 @@
  * Tests that the first fault of a run finds textbook bugs, and that a feature gets no tick without its
  * faults.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
@@ -20,6 +17,7 @@ import { NONE, TOPIC_ALREADY_EXISTS } from '../../spec/protocol/generated/error-
 import { bugsOfList } from '../../tools/mutants/score/bug-lists.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { simRun } from '../support/sim-run.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 const screen = { columns: 200, isTTY: false, colour: false, write() {} };
 
@@ -58,8 +56,7 @@ test.each([
 });
 
 test('a feature runs its faults, and has a tick only if they have passed', async () => {
-  const out = mkdtempSync(join(tmpdir(), 'ktck-core-faults-'));
-  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  const out = folderOfTest('ktck-core-faults-');
   const { report } = await runSubject({
     address: 'builtin:reference',
     release: isrClaims.release,

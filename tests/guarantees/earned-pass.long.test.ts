@@ -6,10 +6,9 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -32,10 +31,10 @@ import { requirements } from '../../spec/requirements/index.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 import { isCheap, isThorough, lotOf, repeating, seed } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
-const out = mkdtempSync(join(tmpdir(), 'ktck-earned-pass-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-earned-pass-');
 
 const mutants = await loadMutants();
 const mutantNamed = (id) => mutants.find((each) => each.id === id);

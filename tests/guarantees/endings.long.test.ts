@@ -4,10 +4,9 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import { livingStates } from '../../adapters/common/process-states.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -15,14 +14,14 @@ import { readReport, readReportSoFar } from '../../cli/io/read-report.ts';
 import { soakPasses } from '../../cli/run/soak-passes.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { allProfiles } from '../support/sim-run.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 const patiently = { timeout: 300_000 };
 
 let cwd: string;
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'ktck-endings-'));
+  cwd = folderOfTest('ktck-endings-');
 });
-afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
 /** Starts ktck. `signal` reaches its whole process group. */
 function started(...words: string[]) {

@@ -5,9 +5,8 @@
  */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
@@ -18,6 +17,7 @@ import { buildBatch } from '../../conformance/wire/batch.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { simRun } from '../support/sim-run.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 // The module remembers the largest Produce of this process, so the test of its limits needs its own instance.
 const { raisedLimitOf } = await import('../../conformance/driver/client/response-limits.ts?unused');
@@ -81,8 +81,7 @@ test('batches that together decompress to more than the limit are no violation',
 
 /** Runs a case that keeps 200 responses with the batch of this source text, in a process with this flag. */
 function resultOfCollecting(batchSpec, heapFlag) {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-memory-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderOfTest('ktck-memory-');
   const program = join(folder, 'collects.mjs');
   const url = (path) => JSON.stringify(import.meta.resolve(path));
   writeFileSync(

@@ -4,10 +4,9 @@
  * Method  runs in the simulator, on the reference and on faulty brokers.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
@@ -26,9 +25,9 @@ import { Progress } from '../../conformance/reports/progress.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-summary-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-summary-');
 const guides = ['tutorial.md', 'verdicts.md']
   .map((path) => readFileSync(join(import.meta.dirname, '../../docs', path), 'utf8'))
   .join();

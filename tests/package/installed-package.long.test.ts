@@ -4,21 +4,20 @@
  * `npm run test:external -- --only package` covers the installation from a git address.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { ownRuntime } from '../../tools/archive/runtime.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 import { installInto, packClone, tryPackage } from './installed-package.ts';
 import { linkedCases, ownIdOf, runCopies } from './linked-cases.ts';
 import { tryArchive } from './unpacked-archive.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-tarball-'));
+const folder = folderOfFile('ktck-tarball-');
 let tarball: string;
 beforeAll(() => {
   tarball = packClone(folder);
 }, 1_800_000);
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the tarball installs, starts a cluster and runs every command', { timeout: 1_800_000 }, () => {
   expect(tryPackage(tarball, ['--engine-strict'])).toBeGreaterThan(0);

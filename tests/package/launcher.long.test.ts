@@ -1,10 +1,10 @@
 /** Tests that every npm script works as the first command in a clone. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -45,8 +45,7 @@ test('npm start and ktck import no development package', async () => {
 });
 
 test('a project that installs a fresh clone is told to pack it', () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-prepare-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const cwd = folderOfTest('ktck-prepare-');
   cpSync(join(root, 'scripts/build-for-install.cjs'), join(cwd, 'scripts/build-for-install.cjs'));
   const { prepare } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts;
   const env = { PATH: process.env.PATH, INIT_CWD: root };

@@ -1,17 +1,16 @@
 /** Goal: an unsupported platform gets a sentence with the next step. Method: a preloaded script fakes it. */
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
 const ktck = join(root, 'cli/ktck.ts');
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-platform-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-platform-');
 
 function node(platform: string, ...args: string[]): SpawnSyncReturns<string> {
   const preload = join(cwd, 'platform.cjs');

@@ -3,8 +3,7 @@
  * and the open one can end. From version 3 on they also have a remote tier, ACLs and credentials.
  */
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkZkDirectory } from '../../reference/hosts/node/launch/cluster-directory.ts';
@@ -13,6 +12,7 @@ import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts
 import { startNode } from '../../reference/hosts/node/launch/start-node.ts';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
 import { clientOn } from '../support/kit-client.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 import { endTransaction, settingsOf, stateOf } from './cluster-state.ts';
 import { PASSWORD, tierAndAccessOf, tierAndAccessSettings, topicsSeenWith } from './tier-and-access.ts';
 
@@ -65,8 +65,7 @@ test.each(globSync('cluster-*.tar.gz', { cwd: here }))(
   async (file) => {
     const [, name, version, shape] = /^(cluster-(\d+)-(\w+))/.exec(file);
     const hasTier = Number(version) >= 3;
-    const directory = mkdtempSync(join(tmpdir(), 'ktck-stored-'));
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const directory = folderOfTest('ktck-stored-');
     execFileSync('tar', ['xzf', join(here, file), '--no-same-owner', '-C', directory]);
     const nodes = hasTier
       ? await start(shape, join(directory, 'data'), withTierAndAccess(shape, directory))

@@ -3,12 +3,11 @@
  * `ktck`.
  */
 
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readBaseline, writeBaseline } from '../../cli/io/baseline-file.ts';
 import { readReport } from '../../cli/io/read-report.ts';
@@ -21,10 +20,10 @@ import { storedResult } from '../../conformance/reports/result-fields.ts';
 import { outcomeOf } from '../../conformance/reports/verdict-words.ts';
 import { ended, withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { start } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const here = import.meta.dirname;
-const folder = mkdtempSync(join(tmpdir(), 'ktck-stored-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-stored-');
 
 test.each(globSync('baseline-*.yaml', { cwd: here }))(
   '%s excuses the failures that it lists',

@@ -3,8 +3,7 @@
  * broker names the ignored configuration. Format version 1, which wrote `settings-1.tar.gz`, accepted
  * log.cleaner.dedupe.buffer.size=10 for all brokers.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
@@ -12,12 +11,10 @@ import { filesOfArchive } from '../../conformance/inspect/archive.ts';
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
 import { end, endAll, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const data = mkdtempSync(join(tmpdir(), 'ktck-settings-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(data, { recursive: true, force: true });
-});
+const data = folderOfFile('ktck-settings-');
+afterAll(endAll);
 
 test('CFG-032: a cleaner buffer that is too small is ignored, and told', { timeout: 120_000 }, async () => {
   for (const [path, bytes] of filesOfArchive(readFileSync(join(import.meta.dirname, 'settings-1.tar.gz')))) {

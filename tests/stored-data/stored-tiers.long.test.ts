@@ -2,20 +2,17 @@
  * The reference opens a data directory and a remote directory that Apache Kafka 4.3.1 wrote, and answers as
  * Apache Kafka does on them.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { imageFacts, tieredFiles } from '../../conformance/inspect/archive.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../../conformance/inspect/source.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 import { filesOf, openTiered, startOn, viewsOf } from './tiered-directories.ts';
 
 const objectsOf = (files) => [...files.keys()].filter((path) => path.startsWith('remote/')).sort();
 
 test('the reference serves both tiers of Apache Kafka, and leaves them sound', async ({ onTestFinished }) => {
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-stored-'));
-  onTestFinished(() => rmSync(workDirectory, { recursive: true, force: true }));
+  const workDirectory = folderOfTest('ktck-stored-');
   const broker = await openTiered('builtin:reference', { workDirectory, progress: () => {} });
   onTestFinished(async () => await broker.close());
   await startOn(broker, tieredFiles());

@@ -2,19 +2,16 @@
  * Tests that a run on a running broker leaves its own topics unchanged and deletes those of the run. Metadata
  * is compared before, between and after two runs over TCP.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { endAll, start, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-attach-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = folderOfFile('ktck-attach-');
+afterAll(endAll);
 
 /** The names of all topics, sorted, without the internal ones that a broker creates for coordinators. */
 async function topicsOf(bootstrap: string): Promise<string[]> {

@@ -2,16 +2,15 @@
  * Tests commands that break the contract of `stdio:`. Each gets a sentence that names the command and what
  * was expected, and none counts against the library.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-adapters-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-adapters-');
 const limits = { timeout: 60_000 };
 
 /** A command that offers checksums; `answer` is the code that answers one of them. */

@@ -2,27 +2,26 @@
  * Tests that every run ends with its documented exit code and a complete report, also with subjects that are
  * no brokers, crash, or when the run is interrupted, and that the same seed gives the same report.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { type Ended, end, endAll, type Running, start, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-subjects-'));
+const folder = folderOfFile('ktck-subjects-');
 const servers: Server[] = [];
 const limits = { timeout: 150_000 };
 afterEach(async () => {
   for (const server of servers.splice(0)) server.close();
   await endAll();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A server that is no broker. */
 async function impostor(behave: (socket: Socket) => void): Promise<string> {

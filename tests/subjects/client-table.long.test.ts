@@ -2,10 +2,8 @@
  * Tests the table of clients on the simulated reference with missing APIs and wrong answers, and its way
  * through the commands.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readReport } from '../../cli/io/read-report.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { writeReport } from '../../cli/run/run-report.ts';
@@ -21,9 +19,9 @@ import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { runClientFeatures } from '../support/run-client-features.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-test-');
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 100 };
 const options = { claims: { profiles: ['protocol'], release: newestRelease } };

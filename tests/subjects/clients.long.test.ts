@@ -1,9 +1,8 @@
 /** Tests `client:` with a client from npm, with the example client, and with adapters that are broken. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { clientFeatures } from '../../conformance/driver/subject/client-adapter.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
@@ -18,10 +17,10 @@ import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { everyNth, isInSample, isThorough, limits, lineOf } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
-const folder = mkdtempSync(join(tmpdir(), 'ktck-clients-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-clients-');
 let runs = 0;
 
 async function run(adapter, names, more = {}) {

@@ -1,7 +1,6 @@
 /** Tests `--connect-to` on a broker that advertises a name which does not resolve. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -13,8 +12,9 @@ import { permittedAddresses, tcpAdapter } from '../../adapters/tcp/tcp-adapter.t
 import { hostAndPort } from '../../adapters/tcp/tcp-address.ts';
 import { choiceOf } from '../../cli/subjects/subject-flags.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-mapped-'));
+const cwd = folderOfFile('ktck-mapped-');
 const [port, innerPort, closedPort] = await freePorts(3);
 const real = `127.0.0.1:${port}`;
 let cluster: Awaited<ReturnType<typeof startCluster>>;
@@ -29,10 +29,7 @@ beforeAll(async () => {
   };
   cluster = await startCluster({ config });
 });
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(cwd, { recursive: true, force: true });
-});
+afterAll(() => cluster.stop());
 
 const optionsWith = (...mappings: string[]) => ({
   seed: 1,

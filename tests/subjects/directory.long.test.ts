@@ -1,15 +1,14 @@
 /** Tests `dir:PATH`: verdicts by requirement on directories that Apache Kafka wrote, and on a damaged one. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { imageFiles, imageReleases, images } from '../../conformance/inspect/archive.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-directory-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-directory-');
 
 function unpacked(name: string): string {
   const path = join(folder, name);

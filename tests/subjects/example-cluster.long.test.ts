@@ -3,8 +3,7 @@
  * a proxy.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { leftOutOf } from '../../conformance/judging/attempts.ts';
@@ -13,13 +12,11 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { caseCode } from '../../tools/case-sources.ts';
 import { endAll, start } from '../support/children.ts';
 import { everyNth } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
 const subject = join(import.meta.dirname, '../../examples/cluster/ktck.subject.yaml');
-const out = mkdtempSync(join(tmpdir(), 'ktck-example-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(out, { recursive: true, force: true });
-});
+const out = folderOfFile('ktck-example-');
+afterAll(endAll);
 
 const limitMs = 900_000;
 const cases = (await loadSuite())

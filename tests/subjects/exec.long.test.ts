@@ -3,19 +3,18 @@
  * runner.
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import type { Control } from '../../adapters/launch/launch-options.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-exec-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-exec-');
 const broker = join(import.meta.dirname, '../support/exec-broker.ts');
 
 const run = async (

@@ -5,10 +5,9 @@
  *         KTCK_ALL_CASES=1 all of them.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
@@ -25,9 +24,9 @@ import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf } from '../../spec/features/index.ts';
 import { everyNth, isInSample, isThorough, repeating } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-features-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-features-');
 
 const screen = { columns: 120, isTTY: false, colour: false, write() {} };
 const suite = await loadSuite();

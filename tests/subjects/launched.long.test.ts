@@ -2,20 +2,17 @@
  * Tests that `ktck run --subject` starts the broker of the file, runs cases that kill and restart it, and
  * leaves no process behind.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { freePorts } from '../../adapters/common/processes.ts';
 import { connected } from '../../adapters/common/sockets.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { endAll, start } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-launched-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = folderOfFile('ktck-launched-');
+afterAll(endAll);
 
 const command = join(import.meta.dirname, '../../cli/ktck.ts');
 const script = `"${process.execPath}" "${command}" reference --port "\${KTCK_LISTEN##*:}" --data "$KTCK_DATA_DIR"; exit $?`;

@@ -1,8 +1,7 @@
 /** Tests the reference and the cases on a volume that ignores letter case. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
@@ -17,13 +16,11 @@ import { nodeDisk } from '../../reference/hosts/node/ports/node-disk.ts';
 import { at, logConfig, openLog, startManager } from '../../reference/testing/disk-log.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
 import { ignoreLetterCaseBelow } from '../support/case-insensitive-files.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'ktck-case-'));
+const root = folderOfFile('ktck-case-');
 const restore = ignoreLetterCaseBelow(root);
-afterAll(() => {
-  restore();
-  rmSync(root, { recursive: true, force: true });
-});
+afterAll(() => restore());
 const newDirectory = (): string => mkdtempSync(join(root, 'data-'));
 
 const preload = join(root, 'preload.mjs');

@@ -2,23 +2,18 @@
  * Tests a run on a broker that refuses every CreateTopics: the report names this cause first, and `--topic`
  * gives cases their topic.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import { startCluster } from '../../index.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-no-topics-'));
+const out = folderOfFile('ktck-no-topics-');
 const screen = { columns: 120, isTTY: false, colour: false, write() {} };
 const cluster = await startCluster();
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(out, { recursive: true, force: true });
-});
+afterAll(() => cluster.stop());
 
 const owner = await RawClient.connect(cluster.bootstrap[0]);
 await owner.createTopic('mine');

@@ -3,10 +3,9 @@
  *         caused or permitted gets none.
  * Method  cases that always pass run on two small nodes, of which the test lets one panic.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { isListening } from '../../adapters/tcp/discover.ts';
 import { defineCase } from '../../conformance/case.ts';
@@ -14,10 +13,10 @@ import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { simRun } from '../support/sim-run.ts';
 import { smallNode, watchedCommands } from '../support/small-node.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-exits-'));
+const cwd = folderOfFile('ktck-exits-');
 writeFileSync(join(cwd, 'node.cjs'), smallNode);
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const exit = 'ended with code 2 (panic: planted)';
 const envOf = (nodeId) => JSON.parse(readFileSync(join(cwd, `node-${nodeId}`), 'utf8'));

@@ -3,8 +3,7 @@
  * adapters. A fault of the file never counts against the subject.
  */
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -14,18 +13,16 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { endAll, start, startReference } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-plug-ins-'));
+const folder = folderOfFile('ktck-plug-ins-');
 const examples = join(import.meta.dirname, '../../examples/typescript');
 const limits = { timeout: 120_000 };
 let port = 0;
 beforeAll(async () => {
   ({ port } = await startReference(join(folder, 'data')));
 }, limits.timeout);
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(endAll);
 
 test('the example for a library is loaded by the command', limits, async () => {
   const words = ['--adapter', join(examples, 'library-adapter.ts'), '--out', join(folder, 'report')];

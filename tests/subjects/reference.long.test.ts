@@ -4,19 +4,16 @@
  * of the situations and random histories run, with their first values.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { refusalOf } from '../../conformance/runner/case-needs.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { allProfiles, everyNth, isInSample, isThorough, limits, seed } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-reference-');
 const silent = { columns: 80, isTTY: false, colour: false, write() {} };
 const suite = await loadSuite();
 const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);

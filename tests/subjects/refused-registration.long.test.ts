@@ -2,18 +2,15 @@
  * Goal    an exit at a start is excused only if ZooKeeper has refused the broker's registration.
  * Method  the reference in ZooKeeper mode is killed and started again. A script lets it die before it runs.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { excusedCountText } from '../../conformance/reports/excused-events.ts';
 import { simRun } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-registration-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-registration-');
 
 const restart = defineCase({
   id: 'exits/restart',

@@ -2,10 +2,8 @@
  * Goal    a cluster that keeps its data has its former settings after a test, however that test ends.
  * Method  the reference ignores KTCK_DATA_DIR. After the run it is started again, and describes its settings.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { askOnce } from '../../adapters/tcp/discover.ts';
 import { type CaseContext, defineCase } from '../../conformance/case.ts';
@@ -19,9 +17,9 @@ import {
 import { disableEligibleLeaders } from '../../conformance/testkit/admin/features.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { simRun } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'ktck-settings-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = folderOfFile('ktck-settings-');
 
 /** Starts the reference on the directory, sends these changes, and returns its own settings and features. */
 async function settingsIn(dataDirectory: string, configs: object[] = []) {

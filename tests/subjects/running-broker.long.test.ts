@@ -3,10 +3,9 @@
  *         from their release; waits come from the broker's settings.
  * Method  simulated brokers with default settings, which ktck can neither start nor configure.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { described } from '../../cli/subjects/stated-facts.ts';
@@ -17,9 +16,9 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { advertisedVersions } from '../../spec/protocol/api-keys.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'ktck-running-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
+const out = folderOfFile('ktck-running-');
 const screen = { columns: 300, isTTY: false, colour: false, write() {} };
 const address = 'tcp:127.0.0.1:9092';
 

@@ -4,9 +4,8 @@
  */
 
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
@@ -21,8 +20,9 @@ import { probe } from '../../conformance/driver/subject/session.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { endAll, start } from '../support/children.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-secured-'));
+const folder = folderOfFile('ktck-secured-');
 const options = { seed: 1, allowRemote: [], workDirectory: folder, progress: () => undefined };
 const security = new SecuredSockets();
 const sessionMs = 60_000;
@@ -43,7 +43,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await endAll();
   await cluster.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function written(name: string, text: string): string {

@@ -3,10 +3,9 @@
  * Method  processes of the reference. Only the first cluster has the fault, from its first stop or kill on,
  *         so the repetition passes. `KTCK_SEED` chooses the other case of the round and the seed of the run.
  */
-import { globSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { referenceProcessAdapter } from '../../adapters/reference/reference-process-adapter.ts';
 import { readReport } from '../../cli/io/read-report.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
@@ -16,9 +15,9 @@ import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { withFaults } from '../support/faulty-broker.ts';
 import { lineOf, repeating, seed } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-once-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-once-');
 
 const batches = (api, side, change) => ({
   api,

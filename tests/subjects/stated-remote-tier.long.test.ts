@@ -2,19 +2,18 @@
  * Tests the cases of tiered storage on brokers that a subject file describes. The simulated reference stands
  * in for them.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { stepsFor } from '../../cli/subjects/additions.ts';
 import { withStatedFacts } from '../../cli/subjects/stated-facts.ts';
 import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, briefSuite, isThorough, limits, lineOf, simRun } from '../support/sim-run.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'ktck-remote-tier-'));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = folderOfFile('ktck-remote-tier-');
 const claims = { profiles: ['protocol'], release: newestRelease } as const;
 
 const tiered = (await briefSuite()).filter(({ needs = [] }) => needs.includes('remote'));

@@ -3,14 +3,14 @@
  *         next mount or the corrected prefix would hide them.
  * Method  a broker tiers a segment; then its remote directory is moved away, or its prefix changed.
  */
-import { globSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { askOnce } from '../../adapters/tcp/discover.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { imitateS3, imitateWebHdfs } from '../../reference/testing/object-servers.ts';
+import { folderOfTest } from '../support/temporary-folder.ts';
 
 const config = {
   'remote.log.manager.task.interval.ms': 50,
@@ -21,8 +21,7 @@ const tiered = { 'remote.storage.enable': true, 'local.retention.bytes': 1, 'seg
 const topics = [{ name: 't', config: tiered }];
 
 function newFolder() {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-unmounted-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = folderOfTest('ktck-unmounted-');
   return folder;
 }
 

@@ -1,13 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { sampleSeed, seedOfCommit, seedVariables } from './sample-seed.ts';
 import { everyNth, isThorough, partOf } from './sim-run.ts';
+import { folderOfFile } from './temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-sample-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-sample-');
 
 function setVariables(variables) {
   for (const name of ['KTCK_SAMPLE', 'KTCK_SEED', 'KTCK_ALL_CASES']) vi.stubEnv(name, variables[name]);

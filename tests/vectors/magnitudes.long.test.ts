@@ -2,19 +2,16 @@
  * Measures the numbers that the cases send to a library, in every field of every operation. It does not use
  * the code that chooses them.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { libraryFeatures, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { executeOnLibrary } from '../../conformance/runner/other-subjects/library-attempt.ts';
 import { lastOffset, parseBatches, readBatches } from '../../conformance/wire/batch.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ktck-magnitudes-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderOfFile('ktck-magnitudes-');
 
 /** Sizes, durations, counts, codes and content. Every other number must have all magnitudes. */
 const otherFields =

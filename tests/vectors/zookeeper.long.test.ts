@@ -2,14 +2,12 @@
  * Tests the ZooKeeper server and its client with the vectors in spec/vectors/zookeeper.
  * `npm run test:external` runs them on Apache ZooKeeper.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
+import { folderOfFile } from '../support/temporary-folder.ts';
 import { CONTAINER_CHECK_MS, vectorsOf } from './zookeeper-vectors.ts';
 
-const dataDirectory = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
+const dataDirectory = folderOfFile('kafka-tck-zookeeper-');
 const start = (port) =>
   startZooKeeper({ dataDirectory, port, tickMs: 1_000, containerCheckMs: CONTAINER_CHECK_MS });
 const first = await start(0);
@@ -23,7 +21,6 @@ const server = {
 };
 afterAll(async () => {
   await server.running.close();
-  rmSync(dataDirectory, { recursive: true });
 });
 
 test.each(vectorsOf())('$title', ({ run }) => run(server));

@@ -1,13 +1,12 @@
 /** Tests the check of data files on a copy of the schemas with a few files. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfFile } from '../../tests/support/temporary-folder.ts';
 import { faultsOfDataFiles } from './data-files.ts';
 
 const project = join(import.meta.dirname, '../..');
-const root = mkdtempSync(join(tmpdir(), 'ktck-data-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = folderOfFile('ktck-data-');
 
 const read = (path: string): string => readFileSync(join(project, path), 'utf8');
 

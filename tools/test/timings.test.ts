@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderOfTest } from '../../tests/support/temporary-folder.ts';
 import { committedTimings, keepTimings, measuredTimings, readTimings, shardsOf } from './timings.ts';
 
 test('shards have each file once and take about the same time, in whichever order the files are found', () => {
@@ -12,8 +12,7 @@ test('shards have each file once and take about the same time, in whichever orde
 });
 
 test('a run keeps the timings of other files, unless these were deleted', () => {
-  const root = mkdtempSync(join(tmpdir(), 'ktck-test-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = folderOfTest('ktck-test-');
   for (const name of ['tests', 'a', 'b', 'c']) mkdirSync(join(root, name));
   writeFileSync(join(root, committedTimings), JSON.stringify({ a: 1, b: 1, deleted: 1 }));
 

@@ -3,13 +3,12 @@
  *         alone.
  * Method  a small source text; a search over invented trials; one search with a real process.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { refusalOf } from '../../../conformance/runner/case-needs.ts';
 import { loadCases } from '../../../conformance/runner/suite.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
+import { folderOfTest } from '../../../tests/support/temporary-folder.ts';
 import { openLikeExample } from './example-cluster.ts';
 import { instrument, Switches } from './instrument.ts';
 import { mutationsOf } from './mutations.ts';
@@ -82,8 +81,7 @@ test('finds a mutant on the last case, but not one that warns or fails only besi
 });
 
 test('a real case fails on a field that it checks, and a continued search runs nothing again', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-score-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderOfTest('ktck-score-');
   const cases = await loadCases(['produce/invalid-acks']);
   const expected = {
     'Produce.responses.partitionResponses.errorCode': 'fail',

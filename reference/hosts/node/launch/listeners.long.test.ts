@@ -4,10 +4,9 @@
  * Method: nodes on real sockets inside this process. Advertised hosts are only compared, and nobody connects
  *         to them.
  */
-import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { folderOfTest } from '../../../../tests/support/temporary-folder.ts';
 import { WireClient } from '../../../testing/wire-client.ts';
 import { freePort } from './free-port.ts';
 import { planListeners } from './listeners.ts';
@@ -24,8 +23,7 @@ async function connect(port: number) {
 }
 
 test('each listener shows its own addresses, and not the broker that lacks it', async () => {
-  const root = fs.mkdtempSync(join(tmpdir(), 'ktck-listeners-'));
-  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const root = folderOfTest('ktck-listeners-');
   const [controller, inside, outside] = [await freePort(host), await freePort(host), await freePort(host)];
   const start = async (nodeId: number, config = {}) => {
     const place = { nodeId, directories: [join(root, `${nodeId}`)], clusterId: 'c2ltdWxhdGVkLWNsdXN0ZQ' };

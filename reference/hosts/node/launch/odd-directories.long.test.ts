@@ -7,7 +7,8 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { folderOfTest } from '../../../../tests/support/temporary-folder.ts';
 import { batchOf } from '../../../testing/replica-rig.ts';
 import { WireClient } from '../../../testing/wire-client.ts';
 import { makeUsable } from './node-directory.ts';
@@ -17,10 +18,9 @@ import { StartRefused } from './start-refused.ts';
 let root: string;
 let data: string;
 beforeEach(() => {
-  root = fs.mkdtempSync(join(tmpdir(), 'ktck-odd-'));
+  root = folderOfTest('ktck-odd-');
   data = join(root, 'data');
 });
-afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
 /** Starts, lets a client do something, and stops in good order. */
 async function life<T>(work: (client: WireClient) => Promise<T>): Promise<T> {

@@ -3,9 +3,9 @@
  * Method: directories of the reference, to which the test adds what Apache Kafka would have written.
  */
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { folderOfTest } from '../../../../tests/support/temporary-folder.ts';
 import { frameRecord } from '../../../cluster/metadata/record-framing.ts';
 import type { MetadataRecord } from '../../../cluster/metadata/records.ts';
 import { batchesIn } from '../../../core/records/batch-cursor.ts';
@@ -23,9 +23,8 @@ import { startNode } from './start-node.ts';
 
 let root: string;
 beforeEach(() => {
-  root = fs.mkdtempSync(join(tmpdir(), 'ktck-refused-'));
+  root = folderOfTest('ktck-refused-');
 });
-afterEach(() => fs.rmSync(root, { recursive: true }));
 
 const ID = 'ab'.repeat(16);
 

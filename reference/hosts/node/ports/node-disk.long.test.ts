@@ -5,18 +5,17 @@
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { folderOfTest } from '../../../../tests/support/temporary-folder.ts';
 import { readWholeFile } from '../../../core/ports/whole-file.ts';
 import { codeOf } from '../../../testing/fault-code.ts';
 import { nodeDisk } from './node-disk.ts';
 
 let root: string;
 beforeEach(() => {
-  root = fs.mkdtempSync(join(tmpdir(), 'ktck-node-disk-'));
+  root = folderOfTest('ktck-node-disk-');
 });
-afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
 test.each(['read', 'write', 'create'] as const)('does not open a pipe to %s', (mode) => {
   execFileSync('mkfifo', [join(root, 'pipe')]);
