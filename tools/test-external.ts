@@ -197,7 +197,10 @@ function compared(
     : { failed: changed.join('; ') };
 }
 
-/** A script of tests/external: exit 0 is passed, 69 is a missing tool, named on standard error. */
+/**
+ * Runs a script of tests/external. Each exits with 0 if it has passed, and with 69 if a tool is missing.
+ * Any other code is a failure. Its last line on standard error gives the verdict, or names the tool.
+ */
 async function runScript(path: string): Promise<Ending> {
   const script = spawn(process.execPath, [join(root, path)], {
     cwd: root,

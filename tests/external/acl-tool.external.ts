@@ -1,9 +1,4 @@
-/**
- * `kafka-acls` on the reference and on Apache Kafka 4.3.1: each command prints the same.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing.
- */
+/** `kafka-acls` on the reference and on Apache Kafka 4.3.1: each command prints the same. */
 import { authorizerSettings } from '../../adapters/common/secured-cluster.ts';
 import { withBroker } from '../support/client-brokers.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';

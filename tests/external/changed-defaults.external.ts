@@ -2,9 +2,7 @@
  * The suite on Apache Kafka with changed defaults: a correct broker passes whatever its operator has
  * configured.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all pass, 1
- *         a case fails, 69 a tool is missing. Settings are changed in groups; a group is split only for cases
- *         that fail, to name the setting.
+ * Shape   Settings are changed in groups; a group is split only for cases that fail, to name the setting.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

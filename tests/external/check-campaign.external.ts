@@ -2,8 +2,7 @@
  * Apache Kafka under a seeded random workload: `ktck check` finds no errors and no warnings in what its nodes
  * leave on disk.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 sound, 1
- *         something was found, or a kind of step or state did not occur, 69 a tool is missing.
+ * Shape   Exit 0 sound, 1 something was found, or a kind of step or state did not occur.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

@@ -1,10 +1,9 @@
 /**
  * Public bugs of client libraries: the cases find those that docs/generated/client-bugs.md lists as found.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all are
- *         found again, 1 one is not, 69 a tool is missing. `--write` also tries the missed ones, and renews
- *         the page. `--only kafkajs` (repeatable) takes the bugs of a library, `--only 1351` one. The reports
- *         are in .ktck/client-bugs, and `--reuse` reads those that are there.
+ * Shape   Exit 0 all are found again, 1 one is not. `--write` also tries the missed ones, and renews the
+ *         page. `--only kafkajs` (repeatable) takes the bugs of a library, `--only 1351` one. The reports are
+ *         in .ktck/client-bugs, and `--reuse` reads those that are there.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

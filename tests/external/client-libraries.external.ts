@@ -1,8 +1,7 @@
 /**
  * The cases for clients on nine libraries: each has its committed verdicts, and the Java client passes all.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as
- *         committed, 1 different, 69 a tool is missing. A case without a verdict runs again. `--write` renews
+ * Shape   Exit 0 as committed, 1 different. A case without a verdict runs again. `--write` renews
  *         docs/generated/client-verdicts, `--only kafkajs` takes one library, and with `--select CASE` one
  *         case, whose report shows the bytes. `--jobs` is that of `ktck run`. `--continue` keeps the cases
  *         that have a verdict from the last run. `--only kafkajs --from REPORT` commits all or some cases

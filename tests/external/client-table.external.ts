@@ -1,12 +1,11 @@
 /**
  * The table of clients in a report agrees with the real clients, on brokers that lack APIs or have faults.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 if no cell
- *         says "works" wrongly and enough cells agree, 1 if not, 69 if a tool is missing. A cell agrees if it
- *         says "works" exactly when the real client works; "not tested" does not agree. `--only tansu` takes
- *         the brokers whose name contains the word, `--seeds 1-30` limited brokers and mutants instead, and
- *         `--lowest` the reference with only the lowest versions of the features.
- *         `--without Java` leaves out a client, and `--all` also prints the failures that agree.
+ * Shape   Exit 0 if no cell says "works" wrongly and enough cells agree, 1 if not. A cell agrees if it says
+ *         "works" exactly when the real client works; "not tested" does not agree. `--only tansu` takes the
+ *         brokers whose name contains the word, `--seeds 1-30` limited brokers and mutants instead, and
+ *         `--lowest` the reference with only the lowest versions of the features. `--without Java` leaves out
+ *         a client, and `--all` also prints the failures that agree.
  */
 import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';

@@ -1,9 +1,6 @@
 /**
  * kcat and kafkajs on the reference and on Apache Kafka 4.3.1: the same script, compared record by record and
  * word by word.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing.
  */
 
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -1,9 +1,7 @@
 /**
  * kcat with `client.rack` reads from the follower in its rack, on the reference and on Apache Kafka 4.3.1.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing. With debug=msg kcat prints which broker each set of messages came
- *         from.
+ * Shape   With debug=msg kcat prints which broker each set of messages came from.
  */
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';

@@ -3,8 +3,7 @@
  * subject file. Each run has one mistake of replicated brokers, and must report the requirement that it
  * violates.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Arguments are ids
- *         of mutants, or `acks-one`, and select some of the runs.
+ * Shape   Arguments are ids of mutants, or `acks-one`, and select some of the runs.
  * Errors  exit 1 if a mistake is not found.
  */
 
@@ -15,6 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Report } from '../../conformance/judging/report.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
+import { say } from '../support/external-session.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -60,7 +60,6 @@ const mistakes: readonly Mistake[] = [
 ];
 
 const seed = String(Date.now() % 1_000_000);
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 function isFound({ id, what, requirement, caseId, subject, environment }: Mistake): boolean {
   const out = mkdtempSync(join(tmpdir(), 'ktck-cluster-mutant-'));

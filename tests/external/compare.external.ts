@@ -2,7 +2,6 @@
  * Apache Kafka and the reference broker must answer generated requests alike, apart from the rows of
  * `reference-differences.ts`.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict.
  * Errors  the exit code of `ktck compare`.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,9 +1,6 @@
 /**
  * `kafka-configs` manages quotas and SCRAM users on the reference and on Apache Kafka 4.3.1: each command
  * prints the same, and a user that it has made can log in until it is deleted.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing.
  */
 import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';

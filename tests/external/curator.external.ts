@@ -1,9 +1,6 @@
 /**
  * Curator's LeaderLatch fails over on the ZooKeeper server of the reference. With it and with a lock, a cache
  * and the removal of watches, a Java program observes the same as on Apache ZooKeeper.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing.
  */
 import { deepStrictEqual, match, strictEqual } from 'node:assert';
 import { execFile } from 'node:child_process';

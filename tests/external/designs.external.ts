@@ -1,9 +1,4 @@
-/**
- * The Java client and librdkafka work on each design that the profile `protocol` has to permit.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69
- *         if a tool is missing.
- */
+/** The Java client and librdkafka work on each design that the profile `protocol` has to permit. */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';

@@ -2,9 +2,7 @@
  * Directories of Apache Kafka 2.8.2, which has ZooKeeper and both old formats: `ktck check` finds nothing in
  * them, and the reference serves what is in them.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
- *         something was found or differs, 69 a tool is missing. The second session writes format 1, as a
- *         broker of 0.10.2 did, for the reference of release 3.9.
+ * Shape   The second session writes format 1, as a broker of 0.10.2 did, for the reference of release 3.9.
  */
 
 import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
@@ -14,12 +12,12 @@ import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { checkedCopy } from '../support/check-copy.ts';
 import { endAll } from '../support/children.ts';
+import { say } from '../support/external-session.ts';
 import { writeMore } from './more-writing.ts';
 
 const [writer, reader] = ['apache-kafka@2.8.2', 'reference-process'];
 const formatOne = { 'inter.broker.protocol.version': '0.10.2', 'log.message.format.version': '0.10.2' };
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const found: string[] = [];
 const seen = { directories: 0, partitions: 0 };
 

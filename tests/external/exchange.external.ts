@@ -1,9 +1,4 @@
-/**
- * The exchange of directories between the reference and Apache Kafka 4.3.1 and 3.9.2, in every direction.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 green, 1
- *         something differs, 69 a tool is missing.
- */
+/** The exchange of directories between the reference and Apache Kafka 4.3.1 and 3.9.2, in every direction. */
 
 import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
 import { findingsOf } from '../../cli/exchange/report.ts';

@@ -1,11 +1,11 @@
 /**
  * The first entries of the reports on unfinished brokers matter to real clients.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Each application
- *         of symptoms.py has to work on the reference, and to fail on the brokers that are named beside it.
- *         With `--reports DIR` it takes the first ten entries of DIR/NAME/report.json instead, and eight have
- *         to be confirmed: by an application, or by a cell that client-table.external.ts compares.
- *         `--only tansu` takes the brokers whose name contains the word, and leaves out the reference.
+ * Shape   Each application of symptoms.py has to work on the reference, and to fail on the brokers that are
+ *         named beside it. With `--reports DIR` it takes the first ten entries of DIR/NAME/report.json
+ *         instead, and eight have to be confirmed: by an application, or by a cell that
+ *         client-table.external.ts compares. `--only tansu` takes the brokers whose name contains the word,
+ *         and leaves out the reference.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

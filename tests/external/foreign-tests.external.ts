@@ -2,11 +2,10 @@
  * Tests that other projects wrote for their Kafka clients, pointed at the reference broker: each has the
  * committed result.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as
- *         committed, 1 different, 69 a tool is missing. `--write` renews docs/generated/foreign-tests.md;
- *         `--only franz` runs one project and prints its results, or with `--write` renews its table.
- *         `--jobs N` runs N classes of Java tests at a time; `--results DIR` keeps their results, so that an
- *         interrupted run can go on.
+ * Shape   Exit 0 as committed, 1 different. `--write` renews docs/generated/foreign-tests.md; `--only franz`
+ *         runs one project and prints its results, or with `--write` renews its table. `--jobs N` runs N
+ *         classes of Java tests at a time; `--results DIR` keeps their results, so that an interrupted run
+ *         can go on.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';

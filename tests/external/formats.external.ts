@@ -1,9 +1,6 @@
 /**
  * Properties, config providers, JAAS, key stores and signed tokens are read as Java and Kafka 4.3.1 read the
  * same inputs.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing.
  */
 import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

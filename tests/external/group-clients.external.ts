@@ -1,9 +1,8 @@
 /**
  * Every client that consumes in groups, on the reference and on Apache Kafka 4.3.1: the same results.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing. `--only kcat` takes the clients whose name contains the word, and
- *         `--broker` one broker alone, whose results are printed.
+ * Shape   `--only kcat` takes the clients whose name contains the word, and `--broker` one broker alone,
+ *         whose results are printed.
  */
 
 import { parseArgs } from 'node:util';

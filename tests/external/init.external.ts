@@ -2,9 +2,7 @@
  * Each project that `ktck init` writes runs by the commands that it prints: in an empty folder, with the
  * packed package.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all run, 1
- *         one does not, 69 a tool is missing. A client runs two cases. `--only kafkajs` (repeatable) takes
- *         one language or library.
+ * Shape   A client runs two cases. `--only kafkajs` (repeatable) takes one language or library.
  */
 import { spawnSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

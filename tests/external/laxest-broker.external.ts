@@ -2,11 +2,10 @@
  * Real clients give the same results on the laxest brokers that pass the profile `protocol` as on the
  * reference.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69
- *         if a tool is missing. For each workload with another result it prints the differences, and finds
- *         the switch behind the first one by bisection. `--only flink` takes one client, or with
- *         `java.calls` one of its workloads, and `--cluster oldest` one cluster. `--with TXN-056-a` adds a
- *         mutant or a limitation, to show that a client depends on a MUST. These flags may be repeated.
+ * Shape   For each workload with another result it prints the differences, and finds the switch behind the
+ *         first one by bisection. `--only flink` takes one client, or with `java.calls` one of its workloads,
+ *         and `--cluster oldest` one cluster. `--with TXN-056-a` adds a mutant or a limitation, to show that
+ *         a client depends on a MUST. These flags may be repeated.
  */
 import { parseArgs } from 'node:util';
 import { firstHarmful } from '../laxest-broker/bisect.ts';

@@ -3,9 +3,8 @@
  * and with a certificate from stores that keytool has made. The Java client also logs in with delegation
  * tokens.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing. kcat gets the release 3.9: before 2.6.1 librdkafka sends a SCRAM
- *         nonce that Apache Kafka 4.3 refuses, and the reference with it.
+ * Shape   kcat gets the release 3.9: before 2.6.1 librdkafka sends a SCRAM nonce that Apache Kafka 4.3
+ *         refuses, and the reference with it.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

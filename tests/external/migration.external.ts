@@ -1,9 +1,6 @@
 /**
  * Reference brokers on sockets go from ZooKeeper to KRaft by the commands of
  * docs/guides/run-the-reference.md. Clients find all topics and records after each step.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
- *         something is lost.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,12 +8,12 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { until } from '../../adapters/apache-kafka/until.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
+import { say } from '../support/external-session.ts';
 
 const host = '127.0.0.1';
 const withinMs = 60_000;
 const ktck = join(import.meta.dirname, '../../cli/ktck.ts');
 const clusterId = 'ZnJvbS16ay10by1rcmFmdA';
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 /** Two brokers cannot hold the three replicas of the default. */
 const internal = ['--config', 'offsets.topic.replication.factor=2'];
 const migrates = ['--config', 'zookeeper.metadata.migration.enable=true'];

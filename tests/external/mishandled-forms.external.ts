@@ -2,9 +2,8 @@
  * Where a real application fails on a broker that mishandles one recorded form, a run without real clients
  * exits with 1.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69
- *         if a tool is missing. It draws 100 brokers by `--seed`, and runs only the cases of known clients on
- *         them. The real applications run on those that pass, or with `--all` on each one.
+ * Shape   It draws 100 brokers by `--seed`, and runs only the cases of known clients on them. The real
+ *         applications run on those that pass, or with `--all` on each one.
  */
 import { parseArgs } from 'node:util';
 import { chanceOf } from '../../conformance/driver/chance.ts';

@@ -1,9 +1,6 @@
 /**
  * A short run of `npm run test:mixed` in KRaft mode: brokers of Apache Kafka under reference controllers, the
  * reverse, and quorums of both.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1 or
- *         2 not, 69 a tool is missing.
  */
 process.argv.splice(
   2,

@@ -2,8 +2,7 @@
  * Each model must find known bugs within a few seeds, shrink them to a few steps, and save a scenario that
  * fails again.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument is a
- *         regular expression that selects cases or mutants.
+ * Shape   An argument is a regular expression that selects cases or mutants.
  */
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
@@ -11,6 +10,7 @@ import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { say } from '../support/external-session.ts';
 import { simRun } from '../support/sim-run.ts';
 
 /** By the name of the case. */
@@ -49,7 +49,6 @@ const mostSteps = 12;
 const [suite, mutants] = [await loadSuite(), await loadMutants()];
 // The consumers of `one-group` behave well, and no mutant of the project breaks their usual path.
 mutants.push({ ...mutants.find(({ id }) => id === 'GRP-015-a')!, id: 'no-assignments', to: 'NO_ASSIGNMENT' });
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** The requirement that fails first, and the scenario that is saved for it. */
 async function failureOf(id: string, definition: CaseDefinition, seed: number) {

@@ -1,9 +1,4 @@
-/**
- * node-rdkafka produces to the embedded broker and consumes from it in a group, all in this process.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing.
- */
+/** node-rdkafka produces to the embedded broker and consumes from it in a group, all in this process. */
 import { deepEqual } from 'node:assert/strict';
 import { promisify } from 'node:util';
 import { RawClient } from '../../conformance/wire/raw-client.ts';

@@ -1,9 +1,6 @@
 /**
  * kcat as a client of brokers 0.8.2 to 0.10.0, on the reference of release 3.9 and on Apache Kafka 3.9.2:
  * what it stored and read is equal.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing.
  */
 
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';

@@ -1,9 +1,4 @@
-/**
- * Installs the package from a git address, and uses it. `tests/package` does the same with the tarball.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 if the
- *         package works, and 1 if not.
- */
+/** Installs the package from a git address, and uses it. `tests/package` does the same with the tarball. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

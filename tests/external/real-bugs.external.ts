@@ -2,8 +2,7 @@
  * Runs the case of each bug in `real-bugs.ts` and `unseen-bugs.ts` on the affected and on the fixed release.
  * A bug is found if its requirement fails on the first and passes on the second.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 each bug
- *         without a `gap` is found, 1 one is not, 69 a tool is missing.
+ * Shape   Exit 0 each bug without a `gap` is found, 1 one is not.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

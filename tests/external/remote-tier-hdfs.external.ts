@@ -1,9 +1,4 @@
-/**
- * The reference with HDFS as remote tier, served by the mini cluster of Hadoop from Maven Central.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing.
- */
+/** The reference with HDFS as remote tier, served by the mini cluster of Hadoop from Maven Central. */
 import { conclude } from '../support/external-session.ts';
 import { startHdfs } from './remote-tiers/servers.ts';
 import { testTier } from './remote-tiers/session.ts';

@@ -1,9 +1,6 @@
 /**
  * The reference with S3 as remote tier, served by rclone: from the PATH, or else from conda-forge through
  * micromamba.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
- *         failed, 69 a tool is missing.
  */
 import { conclude } from '../support/external-session.ts';
 import { startS3 } from './remote-tiers/servers.ts';

@@ -1,9 +1,4 @@
-/**
- * The runner on Apache Kafka with TLS, SASL, ACLs and the restrictions of hosted services.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all is
- *         well, 1 not, 69 a tool is missing.
- */
+/** The runner on Apache Kafka with TLS, SASL, ACLs and the restrictions of hosted services. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +6,7 @@ import { exitCodes, exitWhenInterrupted } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
+import { say } from '../support/external-session.ts';
 import { withApache } from './secured-cluster/apache.ts';
 import { tryFormats } from './secured-cluster/formats.ts';
 import { runAsAdministrator, runAsTenant } from './secured-cluster/runs.ts';
@@ -42,7 +38,6 @@ const choice = { release: newestRelease, select: asked.select, timeoutScale: Num
 if (!(choice.timeoutScale > 0)) refuse(help, '--timeout-scale must be a number above 0.');
 
 exitWhenInterrupted();
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const folder = mkdtempSync(join(tmpdir(), 'ktck-secured-'));
 const has = (part: string): boolean => asked.part.includes(part);
 const { release } = choice;

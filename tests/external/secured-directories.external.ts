@@ -2,9 +2,7 @@
  * The reference and Apache Kafka 4.3.1 each start on a directory of the other, and enforce its ACLs, SCRAM
  * credentials, delegation token and quotas. Those that were deleted have no effect.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 enforced, 1
- *         not, 69 a tool is missing. Most of them are in a snapshot of the metadata, and the deletions in the
- *         log behind it.
+ * Shape   Most of them are in a snapshot of the metadata, and the deletions in the log behind it.
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
 import { manySnapshots, replace, SNAPSHOT } from '../../cli/exchange/whole-directories.ts';

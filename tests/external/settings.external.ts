@@ -4,9 +4,7 @@
  *
  *     node tests/external/settings.external.ts
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 the same, 1
- *         something differs, 69 a tool is missing. Nothing is changed: every request asks for validation
- *         only.
+ * Shape   Nothing is changed: every request asks for validation only.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,6 +16,7 @@ import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts'
 import { configDefinitions } from '../../spec/protocol/configs.ts';
 import { newestRelease, type ReleaseName } from '../../spec/protocol/releases.ts';
 import { boundaryValues, type Setting } from '../bad-input/boundary-values.ts';
+import { say } from '../support/external-session.ts';
 
 const [TOPIC, BROKER] = [2, 4];
 const topic = 'settings';
@@ -33,8 +32,6 @@ const ours: readonly (readonly [setting: RegExp, reason: string])[] = [
   [/^log\.flush\.interval\.ms=/, 'Kafka accepts a negative time and then fails to apply it'],
   [/^remote\.storage\.enable=/, 'not compared: it depends on the other settings of tiered storage'],
 ];
-
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function codeOf(
   client: KafkaClient,

@@ -3,9 +3,8 @@
  *
  *     node tests/external/site.external.ts --built --screenshots FOLDER
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the result. `--built` takes the
- *         site as it is; `--screenshots` plays each scenario wide and narrow, light and dark, and keeps a
- *         picture of each.
+ * Shape   `--built` takes the site as it is; `--screenshots` plays each scenario wide and narrow, light and
+ *         dark, and keeps a picture of each.
  * Errors  exit 0 all is well, 1 with the faults, 69 without Chromium.
  */
 import { execFileSync } from 'node:child_process';

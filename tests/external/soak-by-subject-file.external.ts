@@ -2,8 +2,7 @@
  * Runs `ktck soak` on clusters that are connected only by a subject file: the example and Apache Kafka must
  * pass, and the example must lose records when its leaders acknowledge before they replicate.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument
- *         selects the runs whose name has it.
+ * Shape   An argument selects the runs whose name has it.
  * Errors  exit 1 if a soak ends otherwise, 69 if a cluster cannot be started.
  */
 
@@ -11,6 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { exitCodes } from '../../cli/exit.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
+import { say } from '../support/external-session.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 
 const sound = { status: 0, shows: /Acknowledged records survived/, env: {} };
@@ -26,7 +26,6 @@ const runs = [
   { name: 'Apache Kafka', folder: 'tests/products/apache-kafka-cluster', ...sound },
 ].filter(({ name }) => name.includes(process.argv[2] ?? ''));
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 let failed = 0;
 for (const { name, folder, status, shows, env } of runs) {
   const words = [

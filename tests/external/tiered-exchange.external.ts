@@ -2,9 +2,6 @@
  * The reference and Apache Kafka 4.3.1 open each other's data directory and remote directory. The reader must
  * answer as the writer did, then appends and copies further segments and is killed, and the writer reads the
  * result. `ktck check` must find each pair of directories sound.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 green, 1
- *         something differs, 69 a tool is missing.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,9 +1,6 @@
 /**
  * Voters that join and leave, by the tools of Apache Kafka 4.3.1: each command prints the same on the
  * reference and on Apache Kafka.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
- *         different, 69 a tool is missing.
  */
 import { withBroker } from '../support/client-brokers.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';

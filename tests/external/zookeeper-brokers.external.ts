@@ -1,9 +1,6 @@
 /**
  * Apache Kafka in ZooKeeper mode on the ZooKeeper server of this project: topics and records survive when the
  * broker or the server is killed.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
- *         something is lost, 69 a tool is missing.
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -15,14 +12,12 @@ import { ask } from '../../adapters/apache-kafka/raw-request.ts';
 import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { until } from '../../adapters/apache-kafka/until.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
-import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
+import { conclude, say } from '../support/external-session.ts';
 
 const releases = ['3.9.2', '2.8.2'];
 const host = '127.0.0.1';
 const withinMs = 120_000;
 const ktck = join(import.meta.dirname, '../../cli/ktck.ts');
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** A server that can be killed and started again on the same data and port. */
 class ServerProcess {
@@ -194,11 +189,8 @@ const threeBrokers = (release: string): Promise<void> =>
 // Whoever ends this session ends its processes: they are killed when this one exits.
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => process.exit(1));
 
-try {
+await conclude(async () => {
   for (const release of releases) await oneBroker(release);
   await threeBrokers(releases[0]!);
-  say(`Apache Kafka ${releases.join(' and ')} served topics on this server, through kills of both`);
-} catch (error) {
-  say(`${error instanceof Error ? error.message : error}`);
-  process.exitCode = error instanceof SubjectUnavailable ? exitCodes.unavailable : 1;
-}
+  return `Apache Kafka ${releases.join(' and ')} served topics on this server, through kills of both`;
+});

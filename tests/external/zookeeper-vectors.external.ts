@@ -1,9 +1,4 @@
-/**
- * The vectors of `spec/vectors/zookeeper` on Apache ZooKeeper, whose jar comes with Apache Kafka 3.9.2.
- *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all agree,
- *         1 something differs, 69 a tool is missing.
- */
+/** The vectors of `spec/vectors/zookeeper` on Apache ZooKeeper, whose jar comes with Apache Kafka 3.9.2. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,10 +6,10 @@ import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { ZooKeeperServer } from '../../adapters/apache-kafka/zookeeper.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
+import { say } from '../support/external-session.ts';
 import { CONTAINER_CHECK_MS, vectorsOf } from '../vectors/zookeeper-vectors.ts';
 
 const release = '3.9.2';
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 // ZooKeeper reads this setting only as a system property.
 process.env.JAVA_TOOL_OPTIONS = `${process.env.JAVA_TOOL_OPTIONS ?? ''} -Dznode.container.checkIntervalMs=${CONTAINER_CHECK_MS}`;

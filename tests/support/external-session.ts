@@ -8,11 +8,13 @@ import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
+export const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
 export async function conclude(session: () => Promise<string>): Promise<void> {
   try {
-    process.stderr.write(`${await session()}\n`);
+    say(await session());
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
+    say(`${error instanceof Error ? error.message : error}`);
     process.exitCode = error instanceof SubjectUnavailable ? exitCodes.unavailable : 1;
   }
 }
