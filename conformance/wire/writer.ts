@@ -31,10 +31,6 @@ export class Writer {
     const at = this.#grow(2);
     this.#view.setInt16(at, value);
   }
-  uint16(value: number): void {
-    const at = this.#grow(2);
-    this.#view.setUint16(at, value);
-  }
   int32(value: number): void {
     const at = this.#grow(4);
     this.#view.setInt32(at, value);

@@ -41,11 +41,6 @@ export class Packer {
     return (this.words[this.#word]! >>> (this.#bits - bits)) & ((1 << bits) - 1);
   }
 
-  rewind(): void {
-    this.#word = 0;
-    this.#bits = 0;
-  }
-
   #reserve(bits: number): void {
     if (this.#bits + bits > 32) {
       this.#word++;

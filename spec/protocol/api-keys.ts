@@ -61,8 +61,6 @@ export function apiRow(name: string): ApiRow | undefined {
   return byName.get(name);
 }
 
-export const isApiName = (name: string): name is ApiName => byName.has(name);
-
 /** The ranges a real node answered to ApiVersions: api key → range. */
 export function advertisedVersions(
   by: AdvertisedBy,

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { advertisedVersions, apiKeys, apiName, apiRow, apis, isApiName } from './api-keys.ts';
+import { advertisedVersions, apiKeys, apiName, apiRow, apis } from './api-keys.ts';
 import { configDefinition, configDefinitions, parseBounds, parseChoices } from './configs.ts';
 import { errorCodes, errorName, errorRow, isErrorName } from './errors.ts';
 import { generatedFiles } from './generate.ts';
@@ -42,12 +42,10 @@ describe('APIs', () => {
     for (const { key, name } of apis) {
       expect(apiKeys[name]).toBe(key);
       expect(apiName(key)).toBe(name);
-      expect(isApiName(name)).toBe(true);
       expect(messageSchema(`${name}Request`)?.apiKey).toBe(key);
       expect(messageSchema(`${name}Response`)?.apiKey).toBe(key);
     }
     expect(apiName(32_000)).toBeUndefined();
-    expect(isApiName('Unheard')).toBe(false);
   });
   test('the tables match the versions that real brokers advertise, except for old Produce versions', () => {
     for (const [key, { name, min, max }] of advertisedVersions('4.3.1-kraft')) {

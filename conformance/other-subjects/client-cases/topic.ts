@@ -213,10 +213,6 @@ export class Topic {
     return this.#replicas.get(partition) ?? [this.brokers[0]];
   }
 
-  leaderOf(partition: number): number {
-    return this.replicasOf(partition)[0]!;
-  }
-
   /** A broker that has no replica of the partition. */
   brokerWithout(partition: number): number {
     return this.brokers.find((id) => !this.replicasOf(partition).includes(id))!;

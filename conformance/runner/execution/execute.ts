@@ -26,8 +26,6 @@ export interface Executed {
    * The position in the transcript at which each observation was made, in the order of `trace.observations`.
    */
   readonly positions: readonly number[];
-  /** The position at which the case ended; later frames delete its topics. */
-  readonly endPosition: number;
   readonly frames: readonly TranscriptFrame[];
   readonly transcript: Transcript;
   readonly leftovers: readonly string[];
@@ -81,7 +79,6 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   const traced = await runAndTrace(run);
   const seen = await withUnreadError(run, withExit(traced, execution.exitAfterSteps?.()));
   const awaited = client.waits.describeOpen?.();
-  const endPosition = transcript.position;
 
   const { cutOff = new CutOff() } = execution;
   const unmet = await cutOff.limit(unmetPreconditionsOf(run, seen), [
@@ -100,7 +97,6 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   return {
     trace,
     positions: run.positions,
-    endPosition,
     frames: transcript.frames,
     transcript,
     leftovers: await cutOff.limit(cleanUp(run, deletesTopics), created),

@@ -36,8 +36,6 @@ export interface SimClusterOptions {
   readonly make: AnyNodeMaker;
   readonly compression: Compression;
   readonly digest: Digest;
-  /** Where the wall clock stands when the simulation begins. */
-  readonly wallStartMs?: number;
   readonly faults?: readonly Fault[];
   /** Called after each thing that has happened. */
   readonly watch?: () => void;
@@ -49,7 +47,7 @@ export type Received =
   { readonly frame: Uint8Array } | { readonly closed: true } | { readonly timedOut: true };
 
 /** 2025-01-01T00:00:00Z: the simulated clock starts in a fixed year. */
-const DEFAULT_WALL_START_MS = 1_735_689_600_000;
+const WALL_START_MS = 1_735_689_600_000;
 /** One delivery in so many is cut somewhere. */
 const CUT_ONE_IN = 8;
 /** A broker that finds no controller tries for ever. */
@@ -93,7 +91,7 @@ export class SimCluster {
   }
 
   now(): Now {
-    const wall = (this.#options.wallStartMs ?? DEFAULT_WALL_START_MS) + this.#nowMs;
+    const wall = WALL_START_MS + this.#nowMs;
     return { monotonicMs: monotonicMs(this.#nowMs), wallMs: wallMs(wall) };
   }
 

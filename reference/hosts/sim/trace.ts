@@ -11,11 +11,6 @@ const HASHED_BYTES = 4096;
 export class Trace {
   #one = 0x9e3779b9;
   #two = 0x85ebca6b;
-  #steps = 0;
-
-  get steps(): number {
-    return this.#steps;
-  }
 
   /** 16 hex digits over everything so far. */
   get hash(): string {
@@ -23,7 +18,6 @@ export class Trace {
   }
 
   number(value: number): void {
-    this.#steps += 1;
     this.#mix(value | 0);
     this.#mix(Math.floor(value / 0x1_0000_0000) | 0);
   }

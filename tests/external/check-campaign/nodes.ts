@@ -120,11 +120,6 @@ export class Nodes {
     await this.#jvms.close();
   }
 
-  /** Errors and warnings that the node has logged since its start. */
-  log(id: NodeId): string {
-    return this.#runs.get(id)?.log() ?? '';
-  }
-
   async #killAfterMarker(id: NodeId, run: BrokerRun): Promise<void> {
     const markers = this.directories(id).map((directory) => join(directory, markerFile));
     const deadline = performance.now() + graceMs;
