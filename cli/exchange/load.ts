@@ -108,10 +108,6 @@ export class Load {
     return copy;
   }
 
-  get sequence(): number {
-    return this.#sequence;
-  }
-
   get last(): Uint8Array {
     return this.#last;
   }
