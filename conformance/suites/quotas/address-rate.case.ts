@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Limit every address to one new connection a second, and connect in a loop until the broker closes one.
+    // An older connection keeps working, and new ones work again when the quota is removed.
     const { client, expect } = context;
     const open = await client.connect();
     await open.call('ApiVersions', 0, {});

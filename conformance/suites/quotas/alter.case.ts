@@ -31,7 +31,8 @@ export default defineCase({
       ...(await alterQuotas(client, [invalid])),
     ]);
 
-    // When this change is described, so is everything that the requests before it have changed.
+    // Changes apply in order. Once DescribeClientQuotas shows this one, it would also show a removal that the
+    // validate_only request had wrongly made.
     const changed = await alterQuotas(client, [set(entity, { producer_byte_rate: 5_000_000 })]);
     expect('QTA-024.1', changed, 'error codes of changing one key', 'error')
       .equals([[NONE]])

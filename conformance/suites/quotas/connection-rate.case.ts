@@ -11,6 +11,7 @@ export default defineCase({
   config: { 'max.connection.creation.rate': String(perSecond), 'quota.window.num': '2' },
 
   async run(context) {
+    // Open 16 connections in a row at a limit of four a second. All are served, but not faster than that.
     const { client, expect } = context;
     const began = await client.now();
     for (let count = 1; count <= connections; count++) {

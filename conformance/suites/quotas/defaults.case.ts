@@ -20,6 +20,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Set a low default produce quota (client id `null`). It throttles each client id on its own, unless that
+    // id has a produce quota itself. `overdraw` produces until a response is throttled.
     const { expect, topicName } = context;
     const [exempt, consumer] = [topicName('exempt'), topicName('consumer')];
     const traffic = await Traffic.open(context);

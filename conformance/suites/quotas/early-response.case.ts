@@ -8,7 +8,7 @@ import {
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 
-/** A busy machine alone may delay a response for less. */
+/** The shortest throttle time that decides the case. A busy machine alone could explain a shorter delay. */
 const longMs = 5_000;
 
 export default defineCase({
@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { 'long throttle times': 1 },
 
   async run(context) {
+    // Produce 22 seconds' worth of the quota at once. The response must arrive before the throttle time in it
+    // has passed.
     const { client, expect, evidence, topicName } = context;
     const clientId = topicName('client');
     const traffic = await Traffic.open(context);

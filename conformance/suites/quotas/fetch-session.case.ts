@@ -24,6 +24,9 @@ export default defineCase({
   minEvidence: { 'throttled responses': 1 },
 
   async run(context) {
+    // One fetch session has two topics: a large batch of the first uses up the quota, and DeleteRecords moves
+    // the log start offset of `trimmed` before each Fetch. If a throttled response omits the new log start
+    // offset, a later response of the session must have it.
     const { client, expect, evidence, topicName, untestable } = context;
     const clientId = topicName('client');
     const traffic = await Traffic.open(context);
@@ -32,7 +35,7 @@ export default defineCase({
     if ((await client.leaderOf(trimmed)) !== (await client.leaderOf(traffic.topic)))
       untestable('the subject has put the two topics of the session on different brokers');
     for (let count = 0; count < rounds; count++) await client.store(trimmed, 0, traffic.batch(smallBytes));
-    // The batch that follows the records of `applyQuotas` is fetched again and again.
+    // `applyQuotas` writes records too. The session fetches only the batch after them, again and again.
     await applyQuotas(context, traffic, [set(ofClient(clientId), { consumer_byte_rate: rate })]);
     const { baseOffset } = await client.store(traffic.topic, 0, traffic.batch(3.6 * rate));
 
@@ -44,12 +47,12 @@ export default defineCase({
     if (sessionId === 0) untestable('the broker has opened no fetch session');
 
     let sessionEpoch = 0;
-    let toldLogStart: unknown = 0n;
+    let reportedLogStart: unknown = 0n;
     const fetchNext = async (forgottenTopicsData: readonly Tree[] = []): Promise<Tree> => {
       const body = { ...full, topics: [], forgottenTopicsData, sessionId, sessionEpoch: ++sessionEpoch };
       const response = await traffic.fetch(clientId, body, connection);
       const responses = asList(response.responses).filter(({ topic }) => topic === trimmed);
-      toldLogStart = firstPartition({ responses })?.logStartOffset ?? toldLogStart;
+      reportedLogStart = firstPartition({ responses })?.logStartOffset ?? reportedLogStart;
       return response;
     };
 
@@ -70,7 +73,7 @@ export default defineCase({
         response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
       }
       expect('QTA-010.1', response.errorCode, 'error code of the next epoch').isError('NONE').orStop();
-      expect('QTA-010.2', toldLogStart, 'last log start offset returned in the session').equals(offset);
+      expect('QTA-010.2', reportedLogStart, 'last log start offset returned in the session').equals(offset);
       return;
     }
   },

@@ -22,6 +22,9 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    // Two consumers have the same quota. `greedy` fetches without a pause until it gets an empty, throttled
+    // response. `patient` waits for its throttle times, and must get records although the log is far larger
+    // than its quota.
     const { client, expect, topicName } = context;
     const [greedy, patient] = [topicName('greedy'), topicName('patient')];
     const traffic = await Traffic.open(context);

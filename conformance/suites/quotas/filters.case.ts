@@ -23,6 +23,8 @@ export default defineCase({
   apis: quotaApis,
 
   async run(context) {
+    // Set quotas for a user, for that user with a client id and with the default one, and for the client id
+    // alone. Each filter of DescribeClientQuotas must return exactly the entities in its row.
     const { client, expect, topicName } = context;
     const [user, clientId] = [topicName('user'), topicName('client')];
     const alone = { user };
@@ -35,7 +37,7 @@ export default defineCase({
       context,
       all.map((entity) => set(entity, values)),
     );
-    // This wait uses the filters under test, so the checks below judge its timeout.
+    // The wait itself uses the filters under test. If it times out, the checks below report what is wrong.
     for (const entity of all) await untilDescribed(client, entity, values, over);
 
     const found = async (strict: boolean, ...components: Component[]): Promise<string[]> =>

@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Limit every consumer to one byte a second. A Produce with acks=all still succeeds, so the Fetch
+    // requests of the follower are not throttled.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 2);
     const traffic = await Traffic.open(context, { replicas });

@@ -33,7 +33,7 @@ export default defineCase({
         INVALID_REQUEST,
       ]);
     });
-    // These entities are not the case's own.
+    // Other cases may share these entities, so they are sent with validate_only.
     const foreign = {
       'a key of clients': set(address, { producer_byte_rate: 1 }),
       'an empty name': set(ofClient(''), { producer_byte_rate: 1 }),

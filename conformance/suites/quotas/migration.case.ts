@@ -18,6 +18,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Set two quotas of one entity in ZooKeeper mode, begin the migration to KRaft, and change one of them.
+    // The KRaft controller must write both back to ZooKeeper.
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const [user, clientId] = [topicName('user'), topicName('client')];

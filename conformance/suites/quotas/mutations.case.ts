@@ -15,6 +15,9 @@ export default defineCase({
   apis: mutationApis,
 
   async run(context) {
+    // Give a client id an allowance of 1.1 partitions, and create, add and delete more than that. Old API
+    // versions succeed, with a throttle time that grows with each partition. Newer ones are refused.
+    // `mutationApis` has the first version of each API that knows THROTTLING_QUOTA_EXCEEDED.
     const { client, expect, topicName, untestable } = context;
     if (Object.entries(mutationApis).some(([api, first]) => first > 0 && client.versions(api)!.min >= first))
       untestable('the subject has no versions before THROTTLING_QUOTA_EXCEEDED');
@@ -24,7 +27,7 @@ export default defineCase({
     const perSecond = 1.1 / (windows * windowSeconds);
     for (const id of [clientId, last])
       await setQuotas(context, [set(ofClient(id), { controller_mutation_rate: perSecond })]);
-    // The controller applies both quotas when it applies the last.
+    // Once the controller refuses the client id whose quota was set last, it applies the other quota too.
     const refused = await new Mutations(context, last).overdraw(2);
     expect('QTA-017', refused.errorCode, 'error code of CreateTopics')
       .isError('THROTTLING_QUOTA_EXCEEDED')
@@ -33,6 +36,7 @@ export default defineCase({
     const mutations = new Mutations(context, clientId);
     const topic = topicName();
     const began = await client.now();
+    /** Expects the throttle time that `partitions` mutations in all cause, beyond the allowance. */
     const expectDeficit = async (
       { throttleMs }: Mutated,
       partitions: number,

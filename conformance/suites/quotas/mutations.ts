@@ -9,8 +9,8 @@ import { throttleOf } from '../../testkit/security/quota-traffic.ts';
 import { quotaApis } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
+/** The first version of each of the three APIs that can return THROTTLING_QUOTA_EXCEEDED. */
 export const mutationApis = { ...quotaApis, CreateTopics: 6, CreatePartitions: 3, DeleteTopics: 5 };
-/** THROTTLING_QUOTA_EXCEEDED */
 const timeoutMs = 30_000;
 const mostTopics = 8;
 const pauseMs = 200;
@@ -49,10 +49,10 @@ export class Mutations {
     const { client, topicName } = this.#context;
     for (let count = 1; ; count++) {
       const result = await this.create(mutationApis.CreateTopics, topicName(`over-${count}`), partitions);
-      const isCreatedOrDue =
+      const isUnthrottled =
         result.errorCode === NONE ||
         (result.errorCode === THROTTLING_QUOTA_EXCEEDED && result.throttleMs === 0);
-      if (!isCreatedOrDue || count === mostTopics) return result;
+      if (!isUnthrottled || count === mostTopics) return result;
       if (count >= mostTopics / 2) await client.sleep(pauseMs); // The controller may not apply the quota yet.
     }
   }

@@ -8,6 +8,7 @@ import {
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 
+/** A request of this size is throttled for about a minute. */
 const minuteBytes = 70 * rate;
 const silenceMs = 300;
 /** The broker and the runner have clocks of their own. */
@@ -25,6 +26,7 @@ export default defineCase({
     const traffic = await Traffic.open(context);
     await applyQuotas(context, traffic, [briefly, long, unanswered].map(produceQuota));
 
+    // The broker mutes a throttled connection: it reads no next request until the throttle time is over.
     const first = await traffic.connect();
     const sent = await client.now();
     const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
@@ -34,6 +36,7 @@ export default defineCase({
       throttleMs - roundingMs,
     );
 
+    // Other connections of the same client id are not muted.
     const muted = await traffic.connect();
     await traffic.produce(long, minuteBytes, muted);
     await muted.send('ApiVersions', 0, {}, { clientId: long });
@@ -45,6 +48,7 @@ export default defineCase({
       'ApiVersions on the throttled connection',
     ).equals('timeout');
 
+    // A Produce with acks=0 has no response, and mutes its connection too.
     const silent = await traffic.connect();
     await silent.send('Produce', traffic.produceVersion, traffic.produceBody(minuteBytes, { acks: 0 }), {
       clientId: unanswered,

@@ -19,6 +19,9 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    // Two client ids have the same quota, and `limited` exceeds it (`overdraw`). Its records are stored all
+    // the same, its other connections are throttled too, and `other` is not. Removing the quota ends the
+    // throttling.
     const { client, expect, topicName } = context;
     const [limited, other] = [topicName('limited'), topicName('other')];
     const traffic = await Traffic.open(context);

@@ -14,6 +14,8 @@ export default defineCase({
   apis: mutationApis,
 
   async run(context) {
+    // Create topics until the mutation quota refuses one. That topic must not exist, and the same request
+    // must succeed after the throttle time.
     const { client, expect, topicName } = context;
     const clientId = topicName('client');
     const values = { controller_mutation_rate: 0.5 };

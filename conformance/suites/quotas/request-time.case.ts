@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ...quotaApis, Metadata: 6 },
 
   async run(context) {
+    // With a tiny request_percentage even Metadata is throttled. It is still answered in full, and the
+    // throttle time is at most one quota window.
     const { client, expect, topicName } = context;
     const clientId = topicName('client');
     const windowMs = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1) * 1_000;

@@ -21,6 +21,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Set two produce quotas, remove one, and restart the leader. Only the remaining one throttles
+    // afterwards.
     const { client, cluster, expect, topicName } = context;
     const [kept, removed] = [topicName('kept'), topicName('removed')];
     const before = await Traffic.open(context);

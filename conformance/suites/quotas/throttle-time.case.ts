@@ -17,6 +17,9 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    // A new client may send the bytes of all quota windows but one at once. Each request is the first of its
+    // client id, so its throttle time follows from its size. The third goes to a missing partition, and its
+    // bytes count all the same.
     const { expect, topicName } = context;
     const traffic = await Traffic.open(context);
     const windows = Number((await brokerSetting(context, 'quota.window.num')) ?? 11);

@@ -33,7 +33,8 @@ export default defineCase({
     const limit = (entity: Entity, value: number | null): QuotaEntry =>
       set(entity, { producer_byte_rate: value });
 
-    // The accounts have no permissions, and their refused bytes count.
+    // The default user quota is shared by all client ids of one user, and not between users. The accounts may
+    // not write to the topic, but the bytes of a refused Produce count too.
     await setQuotas(context, [limit({ user: null }, rate)]);
     const ofAnotherId = async (): Promise<ProduceResponse> => {
       await asAnn.overdraw(topicName('first'));
@@ -53,6 +54,8 @@ export default defineCase({
     };
     await independently(context, asSameUser, asAnotherUser);
 
+    // All eight entities that match this client, in their order of precedence; `null` is the default. Each in
+    // turn gets a large quota, which must end the throttling, and is then removed.
     const entities: Entity[] = [
       ...[user, null].flatMap((name) => [
         { user: name, ...ofClient(clientId) },

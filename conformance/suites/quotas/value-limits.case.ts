@@ -19,6 +19,7 @@ export default defineCase({
     const own = ofClient(topicName());
     // Reserved for documentation (RFC 5737, RFC 3849): no client has them.
     const [four, six] = [{ ip: '192.0.2.255' }, { ip: '2001:db8::1' }];
+    // Entity, key, value and the expected error code: 0 is NONE, and 42 is INVALID_REQUEST.
     const rows: readonly (readonly [Entity, string, number, number])[] = [
       [own, 'producer_byte_rate', 2 ** 62, 0],
       [own, 'producer_byte_rate', 2 ** 64, 42],

@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { 'throttle times waited for': 1 },
 
   async run(context) {
+    // Exceed the quota, sleep for the throttle time, and send a small Produce on the same connection. Its
+    // response must not be delayed by another throttle time.
     const { client, expect, evidence, topicName } = context;
     const clientId = topicName('client');
     const traffic = await Traffic.open(context);

@@ -13,6 +13,8 @@ export default defineCase({
   needs: ['zookeeper'],
 
   async run(context) {
+    // Quotas that AlterClientQuotas sets must appear in the znodes under /config, with percent-encoded names.
+    // Then the case writes such a znode and its change notification itself, and the broker must apply it.
     const { expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const name = topicName();

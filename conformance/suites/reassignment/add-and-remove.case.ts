@@ -22,13 +22,15 @@ export default defineCase({
   minEvidence: { reassignments: 3 },
 
   async run(context) {
+    // Replace one of two replicas while the new broker is paused, so that the reassignment stays in progress.
+    // Check how it is listed, and cancel it. Then resume the broker and let the same reassignment end.
     const { client, cluster, expect, evidence, topicName, untestable } = context;
-    const [first, second, third] = await rolesOf(context);
+    const [kept, removed, added] = await rolesOf(context);
     const topic = topicName();
-    await client.createTopic(topic, { replicas: [first, second] });
+    await client.createTopic(topic, { replicas: [kept, removed] });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
-    const placed = await eventualIsr(client, topic, [first, second]);
+    const placed = await eventualIsr(client, topic, [kept, removed]);
     if (placed.replicas.length !== 2) untestable('Metadata does not show the replicas that were assigned');
     const reassign = async (replicas: readonly number[] | null): Promise<unknown> => {
       evidence('reassignments');
@@ -36,15 +38,15 @@ export default defineCase({
     };
 
     // The new replica gets no records, so the reassignment cannot end.
-    await cluster.pause(third);
-    expect('RAS-003.1', await reassign([third, first]), 'error code')
+    await cluster.pause(added);
+    expect('RAS-003.1', await reassign([added, kept]), 'error code')
       .isError('NONE')
       .orStop();
-    const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(third));
-    if (during.isr.includes(third) && !during.replicas.includes(second))
+    const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(added));
+    if (during.isr.includes(added) && !during.replicas.includes(removed))
       untestable('a new replica is in sync without a copy, so no reassignment stays in progress');
     // The next rules are about a reassignment in progress.
-    if (!during.replicas.includes(second))
+    if (!during.replicas.includes(removed))
       expect(
         'RAS-003.2',
         await inProgress(client, topic),
@@ -53,7 +55,7 @@ export default defineCase({
       )
         .notEquals([])
         .orStop();
-    const all = sorted([first, second, third]);
+    const all = sorted([kept, removed, added]);
     expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
     expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);
     const listed = async (partitionIndexes: number[]): Promise<unknown[]> => {
@@ -63,7 +65,7 @@ export default defineCase({
         partitions.map((one) => [one.addingReplicas, one.removingReplicas]),
       );
     };
-    expect('RAS-014.1', await listed([0]), 'added and removed replicas').equals([[[third], [second]]]);
+    expect('RAS-014.1', await listed([0]), 'added and removed replicas').equals([[[added], [removed]]]);
     expect('RAS-014.2', await listed([1]), 'reassignments of another partition').equals([]);
     await producer.write(1, 'b');
     const still = await partitionState(client, topic);
@@ -75,8 +77,8 @@ export default defineCase({
     ).notEquals([]);
 
     expect('RAS-005', await reassign(null), 'error code of the cancellation').isError('NONE');
-    const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(third));
-    expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]).orStop();
+    const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(added));
+    expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([kept, removed]).orStop();
     // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
     const raised = await eventualPartition(
       client,
@@ -94,22 +96,22 @@ export default defineCase({
       'NO_REASSIGNMENT_IN_PROGRESS',
     );
 
-    await cluster.resume(third);
+    await cluster.resume(added);
     // With ZooKeeper a broker whose session has ended cannot be named before it has registered again.
     await client.waitFor(
       preparation('an accepted reassignment'),
-      async () => await reassign([third, first]),
+      async () => await reassign([added, kept]),
       (errorCode) => errorCode === NONE,
     );
     // With ZooKeeper the brokers learn of the replicas and of the ISR one after the other.
     const moved = await eventualPartition(
       client,
       topic,
-      ({ replicas, isr }) => replicas.join() === `${third},${first}` && isr.length === 2,
+      ({ replicas, isr }) => replicas.join() === `${added},${kept}` && isr.length === 2,
     );
-    expect('RAS-003.1', moved.replicas, 'replicas after the reassignment').equals([third, first]);
+    expect('RAS-003.1', moved.replicas, 'replicas after the reassignment').equals([added, kept]);
     expect('RAS-003.1', moved.isr, 'ISR after the reassignment', 'cluster-state').equals(
-      sorted([first, third]),
+      sorted([kept, added]),
     );
     expect('RAS-006', await inProgress(client, topic), 'ListPartitionReassignments afterwards').equals([]);
     const { baseOffset } = await producer.write(1, 'c');

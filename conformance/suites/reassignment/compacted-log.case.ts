@@ -11,6 +11,8 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // Compact a log so that some batches vanish and one loses a part of its records, and move it to another
+    // broker. It must serve the same records. `keyedRows(5, 2, …)` gives five records with two keys in turn.
     const { cluster, expect, topicName } = context;
     const table = await CompactedTopic.create(context, topicName(), {}, segmentBytes, {
       replicas: [cluster.nodes[0]!],

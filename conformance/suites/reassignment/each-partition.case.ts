@@ -12,6 +12,8 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0 },
 
   async run(context) {
+    // One request reassigns several partitions, of which some must fail. The others move all the same. Error
+    // code 3 is UNKNOWN_TOPIC_OR_PARTITION, and 38 is INVALID_REPLICATION_FACTOR.
     const { client, cluster, expect, topicName } = context;
     const [first, second, third] = cluster.nodes as [number, number, number];
     const [topic, missing] = [topicName(), topicName('missing')];

@@ -14,6 +14,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Begin a move that cannot end, and stop the former replica when an added one is in sync. A cancellation
+    // would now leave no replica in sync, so it is refused.
     const { client, cluster, expect, topicName, untestable } = context;
     const [added, former, stopped] = cluster.nodes as [number, number, number];
     const topic = topicName();

@@ -17,6 +17,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the brokers against a real controller. It moves two topics from `old` to `added` and
+    // to a broker that never serves, so both moves stay in progress, and checks how they are listed. When
+    // `added` is the only replica in sync, a cancellation must be refused.
     const { client, expect, topicName } = context;
     const join = async (): Promise<FakeBroker> => await FakeBroker.join(context);
     const [old, added, absent] = [await join(), await join(), await absentBroker(context)];
@@ -32,13 +35,14 @@ export default defineCase({
         ]),
       );
     };
-    const own = async (): Promise<unknown> => await list([{ name: topic, partitionIndexes: [0] }]);
+    const listOwnPartition = async (): Promise<unknown> =>
+      await list([{ name: topic, partitionIndexes: [0] }]);
     for (const name of [topic, other]) {
       await createOn(context, name, [old.id], undefined, { 'min.insync.replicas': '1' });
       await errorOfReassignment(client, name, [added.id, absent]);
     }
 
-    expect('RAS-014.1', await own(), 'topic, partition, adding and removing replicas').equals([
+    expect('RAS-014.1', await listOwnPartition(), 'topic, partition, adding and removing replicas').equals([
       [topic, 0, sorted([added.id, absent]), [old.id]],
     ]);
     const others = [
@@ -47,7 +51,9 @@ export default defineCase({
     ];
     expect('RAS-014.2', await list(others), 'rows for another partition and a missing topic').equals([]);
     const mixed = [others[1]!, { name: topic, partitionIndexes: [1, 0] }];
-    expect('RAS-014.1', await list(mixed), 'rows for all three in one request').equals(await own());
+    expect('RAS-014.1', await list(mixed), 'rows for all three in one request').equals(
+      await listOwnPartition(),
+    );
 
     // One added replica gets in sync, and is then the only one that is.
     const newIsrWithEpochs = [old, added].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));
@@ -63,7 +69,7 @@ export default defineCase({
       ({ leader }) => leader === added.id,
       promised('ELE-001', 'the election of the only replica in sync'),
     );
-    await expectNoEffect(context, own, [
+    await expectNoEffect(context, listOwnPartition, [
       {
         id: 'RAS-015',
         what: 'a cancellation while no former replica is in sync',

@@ -10,9 +10,10 @@ import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { movePartition } from './move-partition.ts';
 
-/** Inside the second batch. */
+/** An offset inside the second batch. */
 const logStartOffset = 4n;
 
+/** Returns what clients can read of the state that a replica derives from its log. */
 async function answersOf({ client }: CaseContext, topic: string, time: bigint) {
   const listed = async (timestamp: bigint, isolationLevel = 0) =>
     (await client.listOffset(topic, 0, timestamp, { isolationLevel })).offset;
@@ -33,6 +34,9 @@ export default defineCase({
   apis: { ...transactionApis, AlterPartitionReassignments: 0, DeleteRecords: 0, ListOffsets: 2 },
 
   async run(context) {
+    // Write plain batches, an aborted, a committed and an open transaction, and an idempotent batch, and
+    // delete the first records. After a move to another broker all answers are the same, and a retry of the
+    // idempotent batch is still recognized.
     const { client, cluster, expect, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic, { replicas: [cluster.nodes[0]!] });

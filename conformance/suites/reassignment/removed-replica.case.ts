@@ -5,7 +5,10 @@ import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { expectKeptWithoutStaleReplica, storeValue } from '../../testkit/cluster/stale-candidate.ts';
 
-/** Partition 0 keeps its two replicas, so a minimum that is limited for the whole topic stays 2. */
+/**
+ * The partition under test. Partition 0 keeps its two replicas, so a broker that caps min.insync.replicas at
+ * the replication factor of the whole topic still uses 2.
+ */
 const partition = 1;
 
 export default defineCase({
@@ -22,6 +25,9 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // Remove the replica `stale`, and write a record to the remaining one, `last`. Stop `stale`, and add it
+    // again. When `last` stops and `stale` starts first, `stale` must not be elected, because it lacks the
+    // record.
     const { client, cluster, topicName, untestable } = context;
     const [, last, stale] = cluster.nodes as [number, number, number];
     const topic = topicName();

@@ -12,6 +12,8 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
 
   async run(context) {
+    // Send the same reassignment twice while it is in progress, and cancel it. The partition must return to
+    // its original replica, and not to the replicas that it had at the second request.
     const { client, cluster, expect, topicName, untestable } = context;
     const [old, , added] = await rolesOf(context);
     const topic = topicName();

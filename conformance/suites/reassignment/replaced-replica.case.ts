@@ -15,6 +15,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as three brokers against a real controller. A reassignment replaces `removed` while the
+    // ISR is below min.insync.replicas, and a second one adds it again. When the leader is then fenced,
+    // `removed` must not be elected as an eligible leader replica.
     const { client, expect, topicName } = context;
     const join = async (): Promise<FakeBroker> => await FakeBroker.join(context);
     const [removed, absent, added] = [await join(), await join(), await join()];

@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // With one broker stopped, a reassignment that keeps its replica and replaces another one ends. One that
+    // lowers the number of replicas, or adds the stopped broker, stays in progress.
     const { client, cluster, expect, topicName } = context;
     const [removed, added, down] = cluster.nodes as [number, number, number];
     const topic = topicName();

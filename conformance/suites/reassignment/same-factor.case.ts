@@ -14,6 +14,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Move a partition with one replica to a broker that never serves, so that it has two for the time being.
+    // With allow_replication_factor_change=false, a new target must still have exactly one.
     const { client, expect, topicName } = context;
     const { id: old } = await FakeBroker.join(context);
     const [added, other] = [await absentBroker(context), await absentBroker(context)];

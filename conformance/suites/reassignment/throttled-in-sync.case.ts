@@ -17,6 +17,8 @@ export default defineCase({
   fallback: { nodes: 3, apis: { IncrementalAlterConfigs: 0 }, destructive: true },
 
   async run({ client, cluster, expect, evidence, topicName, untestable }) {
+    // Throttle the replication of a topic to one byte a second. Replicas that are in sync are exempt, so
+    // writes with acks=all stay fast. A topic without a throttle shows whether the machine itself is slow.
     const sides = ['leader', 'follower'] as const;
     const rates = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.rate`, '1']));
     await setBrokerConfigs(client, allBrokers, rates);

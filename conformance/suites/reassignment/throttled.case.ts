@@ -22,6 +22,8 @@ export default defineCase({
   config: { 'replica.fetch.max.bytes': '4096', 'replica.fetch.response.max.bytes': '4096' },
 
   async run({ client, cluster, expect, axis, topicName }) {
+    // Add a replica to a partition of about 57 kB while the leader or the follower is throttled to 10 kB a
+    // second. The copy must end, but not sooner than that rate allows.
     const [first, second] = cluster.nodes as [number, number, number];
     const { side } = axis;
     await setBrokerConfigs(client, allBrokers, {

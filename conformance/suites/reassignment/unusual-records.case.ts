@@ -11,6 +11,8 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0 },
 
   async run(context) {
+    // Store batches with extreme lengths and timestamps, and move the partition to another broker. It must
+    // serve the same records, and find them by time.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { ...keptAtAnyTime, replicas: [cluster.nodes[0]!] });

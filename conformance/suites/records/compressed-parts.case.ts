@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { read: 2 * count },
 
   async run(context) {
+    // Compress the two halves of the records separately, and join them in one batch. All records must be read
+    // back, whether the broker keeps the bytes or decompresses them.
     const { client, expect, axis, evidence, topicName } = context;
     const codec = axis.codec as Codec;
     const now = await wallClock(client);

@@ -14,6 +14,8 @@ export default defineCase({
   axes: { codecs: ['kept', 'gzip to none', 'none to gzip'] },
 
   async run(context) {
+    // Produce batches with extreme timestamps and lengths to a topic that keeps or changes their codec. Each
+    // must be read back unchanged, and a lookup by time must find its record.
     const { client, expect, axis, topicName } = context;
     const codec = axis.codecs === 'gzip to none' ? 'gzip' : 'none';
     const stored = axis.codecs === 'none to gzip' ? 'gzip' : 'uncompressed';
@@ -45,7 +47,7 @@ export default defineCase({
       expect('BAT-001.1', flaws.length, `malformed batches with ${what}`).equals(0);
       const { stated, largest } = maxTimestamps(batches);
       expect('VAL-009', stated, `max timestamp of each batch with ${what}`, 'time').equals(largest);
-      // Once now, because a later example may end the case.
+      // The lookups run here too, because a failure of a later batch ends the case before its last line.
       if (what === 'rising timestamps') await lookUpRising();
     });
     await lookUpRising();

@@ -25,6 +25,9 @@ export default defineCase({
   minEvidence: { removed: 1 },
 
   async run(context) {
+    // The leader `old` stores offsets 2 and 3, which its follower never gets, and flushes them in a clean
+    // stop. It returns as a follower and truncates them. None of its checkpoint files may still cover these
+    // offsets.
     const { client, cluster, expect, evidence, topicName } = context;
     const [next, old] = await followersOf(context);
     const topic = topicName();
@@ -70,8 +73,8 @@ export default defineCase({
 });
 
 /**
- * Two brokers. In ZooKeeper mode neither is the controller, which could tell the other one nothing over a cut
- * link.
+ * Chooses two brokers. In ZooKeeper mode neither is the controller, because its requests would not reach the
+ * other one over the cut link.
  */
 async function followersOf({ client, cluster }: CaseContext): Promise<[number, number]> {
   const elected = cluster.zookeeper && (await storedController(await ZooKeeper.open({ client, cluster })));

@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { returned: 1 },
 
   async run(context) {
+    // While a follower with two records is stopped, the leader deletes all below offset 5. The follower must
+    // rejoin with a log that starts there.
     const { client, cluster, expect, evidence } = context;
     const away = cluster.nodes[1]!;
     const { topic, producer } = await replicatedTopic(context, { count: 2 });

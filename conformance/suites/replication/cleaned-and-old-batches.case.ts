@@ -9,8 +9,8 @@ import { endOf, markerBatch } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 /**
- * What compaction leaves: gaps between and inside batches, a batch without records, and more offsets than one
- * segment can hold.
+ * Builds batches as compaction leaves them: with gaps between and inside them, without records, and with more
+ * offsets than one segment can hold.
  */
 function cleaned(now: bigint, partitionLeaderEpoch: number): Uint8Array {
   const at = (baseOffset: bigint, lastOffsetDelta: number) => ({
@@ -60,6 +60,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower, and serves 19 messages in formats 0 and 1. They have no
+    // leader epochs, so in the next epoch the follower truncates to its high watermark, 9. It must then copy
+    // them and a compacted log byte for byte.
     const { client, expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     const now = await wallClock(client);

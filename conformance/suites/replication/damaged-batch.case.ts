@@ -17,6 +17,8 @@ export default defineCase({
   minEvidence: { refused: 1, repaired: 1 },
 
   async run({ client, cluster, expect, evidence, topicName }) {
+    // Damage a batch on the disk of the only replica, and add a follower. The follower must not store that
+    // batch, and must catch up when the damage is repaired.
     const [source, follower] = cluster.nodes as [number, number];
     const [damaged, sound] = [topicName('damaged'), topicName('sound')];
     for (const topic of [damaged, sound]) {

@@ -25,6 +25,9 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // A leader stores records that its paused followers never get, and is paused itself. Its successor writes
+    // other records at these offsets and deletes some of them. The former leader must then rejoin the ISR.
+    // `twin` is an untouched topic, which shows that the broker itself is back.
     const { client, expect, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

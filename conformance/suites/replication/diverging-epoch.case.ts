@@ -6,7 +6,7 @@ import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 
-/** A Fetch that says of which leader epoch the last record before `offset` is. */
+/** Fetches at `offset`, and states that the record before it has the leader epoch `lastFetchedEpoch`. */
 async function fetchAfter(
   { client, axis }: CaseContext,
   topic: { readonly name: string; readonly id: string },
@@ -34,6 +34,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Offsets 0 to 2 have the old leader epoch, and 3 and 4 the current one. A Fetch that agrees with this
+    // gets records. One that claims the old epoch for offset 3 is told where that epoch has ended.
     const { client, cluster, expect, topicName } = context;
     const name = topicName();
     const { topicId: id } = await client.createTopic(name);

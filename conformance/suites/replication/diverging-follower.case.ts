@@ -19,6 +19,9 @@ export default defineCase({
   minEvidence: { diverging: 2, uncommitted: 1 },
 
   async run(context) {
+    // Stop the leader after two records, and let its successor write two more. A Fetch in the name of the
+    // stopped broker that claims more records of the old epoch learns that it ended at offset 2. From there
+    // on a replica gets all records, also those above the high watermark.
     const { client, cluster, expect, evidence, untestable } = context;
     const [away, next, last] = cluster.nodes as [number, number, number];
     const { topic, producer, before } = await replicatedTopic(context, { count: 2, minInSync: 2 });

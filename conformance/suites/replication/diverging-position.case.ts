@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { deleted: 1 },
 
   async run(context) {
+    // The case acts as the follower of a leader with three records. A Fetch at offset 5 diverges, and must
+    // not raise the high watermark. Only a Fetch at offset 3 with the right epoch does.
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

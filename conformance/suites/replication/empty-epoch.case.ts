@@ -12,6 +12,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // `idle` leads for one epoch in which nothing is written, and is then paused while the other broker leads
+    // and appends. When it resumes, it must rejoin the ISR.
     const { client, cluster, expect, topicName } = context;
     const { leader: first, follower: idle } = await rolesBesideController(context);
     const [topic, replicas] = [topicName(), [first, idle]];

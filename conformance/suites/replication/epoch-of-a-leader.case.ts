@@ -13,6 +13,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Write four records, and restart the broker. Its leader-epoch-checkpoint must have the new epoch at
+    // offset 4, although that epoch has no record yet.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

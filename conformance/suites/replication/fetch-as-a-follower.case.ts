@@ -17,6 +17,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, axis, topicName }) {
+    // Cut off the follower, and fetch in its name. The high watermark must not rise when the leader has sent
+    // two records, but only when the next Fetch asks for the offset after them.
     const [leader, follower] = cluster.nodes as [number, number, number];
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { replicas: [leader, follower] });

@@ -14,6 +14,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower; `epochs` is its log, as the leader epoch of each
+    // record. The follower needs two truncations to match the second log. Between them it must not adopt the
+    // high watermark of the leader.
     const { client, cluster, expect, untestable } = context;
     const leader = await FakeLeader.of(context, context.topicName());
     for (let epoch = 0; epoch < 3; epoch++) await leader.nextEpoch();

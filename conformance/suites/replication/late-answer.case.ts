@@ -12,6 +12,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower; `epochs` is its log, as the leader epoch of each
+    // record. It holds back a Fetch response with a second record until the leader epoch has changed. The
+    // follower must drop that response, and fetch from offset 1 again.
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0];
     await leader.untilCopied();
@@ -19,7 +22,7 @@ export default defineCase({
     await leader.waitFor(preparation('the next Fetch')); // Its answer has the second record.
 
     await leader.nextEpoch();
-    await leader.nextEpoch(); // A broker applies a change of its metadata after the one before.
+    await leader.nextEpoch(); // Changes apply in order, so the follower now knows the first new epoch.
     leader.epochs = [0];
     const next = await leader.eventually();
     context.expect('REP-013', next?.fetchOffset, 'fetch offset in the new leader epoch').equals(1n);

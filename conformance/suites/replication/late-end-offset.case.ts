@@ -13,6 +13,9 @@ export default defineCase({
   config: { ...fakeBrokerConfig, 'replica.socket.timeout.ms': '3000', 'request.timeout.ms': '3000' },
 
   async run(context) {
+    // The case acts as the leader of a real follower with two records. OFFSET_OUT_OF_RANGE makes the follower
+    // ask for the log end offset, and the response is held back until the leader epoch has changed. The
+    // follower must not truncate to that outdated offset.
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0];
     await leader.untilCopied();
@@ -22,7 +25,7 @@ export default defineCase({
 
     leader.epochs = [0, 0];
     await leader.nextEpoch();
-    await leader.nextEpoch(); // A broker applies a change of its metadata after the one before.
+    await leader.nextEpoch(); // Changes apply in order, so the follower now knows the first new epoch.
     const next = await leader.eventually(
       ({ currentLeaderEpoch }) => currentLeaderEpoch === leader.leaderEpoch,
     );

@@ -25,6 +25,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Delay the messages from the controller to the next leader, and stop the old one. The follower then
+    // fetches too early and is refused. It must try again, or no Produce with acks=all could succeed.
     const { client, cluster, expect, topicName, untestable } = context;
     await requireEffectiveCuts(context);
     const [follower, next, old] = cluster.nodes as [number, number, number];

@@ -11,6 +11,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as a leader in epoch 0 that serves two records of epoch 0 and two of epoch 1. The real
+    // follower must append only the first two.
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 1, 1];
     const next = await leader.eventually(({ fetchOffset }) => fetchOffset > 0n);

@@ -36,6 +36,9 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // Write while a follower is stopped, and then lower the size of a segment or its index below what was
+    // written. The follower must still catch up. `twin` is an untouched topic, which shows that the broker
+    // itself is back.
     const { axis, expect, topicName, untestable } = context;
     const { before, after, values } = limits[axis.limit as keyof typeof limits];
     const brokers = new Brokers(context);

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { moved: 1 },
 
   async run({ client, cluster, expect, evidence, topicName }) {
+    // Delete the records below offset 3, inside the first batch, and move the partition. The new replica has
+    // that whole batch and the log start offset 3, and the old one loses its directory.
     const [from, to] = cluster.nodes as [number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [from] });

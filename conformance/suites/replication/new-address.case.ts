@@ -12,6 +12,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as a leader with two records, and registers again with another port. The real follower
+    // must continue there at offset 2.
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0];
     await leader.untilCopied();

@@ -23,6 +23,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower with four records, and answers its Fetch with
+    // OFFSET_OUT_OF_RANGE. The follower asks for the leader's offsets, and may truncate only if the leader's
+    // log ends below its own.
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 0, 0];
     await leader.untilCopied();

@@ -14,6 +14,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as a leader with records of the epochs 0, 0 and 1, and restarts the real follower.
+    // Afterwards each Fetch must name epoch 1 and an offset of at least 3.
     const { cluster, expect, topicName } = context;
     const follower = cluster.nodes[0]!;
     const leader = await FakeLeader.of(context, topicName());
@@ -22,7 +24,7 @@ export default defineCase({
     await leader.untilCopied();
 
     await cluster.stop(follower, 'clean');
-    // Its long session would keep the next process out.
+    // The controller would refuse the restarted broker while the long session of the stopped one lasts.
     const controller = await ControllerConnection.open(context, cluster.controllers[0]!);
     await controller.call('UnregisterBroker', { brokerId: follower });
     await cluster.start(follower);

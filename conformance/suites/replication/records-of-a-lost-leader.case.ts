@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { lostRecords: 2 },
 
   async run(context) {
+    // Keep the followers from fetching, write two records with acks=1, and kill the leader. Its successor
+    // writes other records at these offsets. When the old leader is back, both must serve the same log.
     const { client, cluster, expect, evidence, untestable } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
     const { topic, producer } = await replicatedTopic(context, { count: 2 });

@@ -11,6 +11,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader, and checks the offset and the two epochs that a real follower sends: with
+    // an empty log, after two records of epoch 0, and in the next leader epoch.
     const { expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     const first = await leader.eventually();

@@ -21,6 +21,7 @@ import {
   sendFetch,
 } from '../../testkit/records/waiting-fetch.ts';
 
+/** The replica ids with which a consumer and a debugging tool send their requests. */
 const [consumerId, debuggerId] = [-1, -2];
 
 export default defineCase({
@@ -34,6 +35,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower with three records, and commits two. The follower gives
+    // a waiting consumer these two, and refuses the requests that only a leader answers. A debugging tool
+    // gets its offsets all the same.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);
@@ -94,7 +98,8 @@ export default defineCase({
     );
   },
 
-  // isr/not-the-leader has the requests that a follower refuses.
+  // With real brokers only, this checks just the consumer. The case isr/not-the-leader has the requests that
+  // a follower refuses.
   fallback: {
     ...withPausedFollower,
     checks: ['FET-033', 'FET-043'],

@@ -20,6 +20,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower with two records, and moves its log start offset to 5.
+    // The follower must drop its log, and begin an empty one at offset 5.
     const { client, expect, topicName } = context;
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);

@@ -74,14 +74,16 @@ export class SessionLeader {
     });
   }
 
-  /** Where the logs begin and end. */
+  /** The log start and end offset of each partition at this leader. */
   get wanted(): string[] {
     return [...this.partitions]
       .map(([key, one]) => `${key} ${one.logStartOffset}..${one.logEndOffset}`)
       .sort();
   }
 
-  /** The same, as the session has it of the follower. */
+  /**
+   * The log start and fetch offset of each partition that the follower has reported, in the form of `wanted`.
+   */
   get known(): string[] {
     return [...this.#session].map(([key, one]) => `${key} ${one.logStartOffset}..${one.fetchOffset}`).sort();
   }
@@ -117,6 +119,7 @@ export class SessionLeader {
     await client.within(20_000, serveOnce, Boolean, { intervalMs: pauseMs });
   }
 
+  /** Applies a Fetch to the session. A session epoch of 0 or −1 means a full Fetch, which replaces it. */
   #note(request: Incoming<'Fetch'>): void {
     const { sessionEpoch = -1, topics, forgottenTopicsData = [] } = request.body;
     this.waiting = request;
@@ -135,6 +138,7 @@ export class SessionLeader {
       for (const index of partitions) this.#session.delete(keyOf(topicId, index));
   }
 
+  /** Builds the response. An incremental one leaves out the partitions that have nothing new. */
   #fetched({ sessionEpoch }: FetchRequest): Draft<FetchResponse> {
     const responses = [...this.#session].flatMap(([key, asked]) => {
       const partition = this.partitions.get(key);

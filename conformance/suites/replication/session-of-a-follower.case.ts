@@ -23,6 +23,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader, and gives a real follower the fetch session 7. The follower must list its
+    // partition only when its offset has changed, and again after each error that ends the session.
     const { client, cluster, expect, topicName } = context;
     const listener = await client.listen();
     const { id } = await joinCluster(context, { listener });
@@ -47,13 +49,14 @@ export default defineCase({
       const offsets = topics.flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset));
       return { sessionId, sessionEpoch, offsets };
     };
-    const whole = (sessionId: number, records: Uint8Array) => (topic: Partial<FetchRequest.FetchTopic>) => ({
-      sessionId,
-      responses: [{ ...topic, partitions: [{ ...partition, records }] }],
-    });
+    const withRecords =
+      (sessionId: number, records: Uint8Array) => (topic: Partial<FetchRequest.FetchTopic>) => ({
+        sessionId,
+        responses: [{ ...topic, partitions: [{ ...partition, records }] }],
+      });
     const nothingNew = (sessionId: number) => () => ({ sessionId, responses: [] });
 
-    await answered(whole(7, batch([{ value: 'a' }], { partitionLeaderEpoch: 0 })));
+    await answered(withRecords(7, batch([{ value: 'a' }], { partitionLeaderEpoch: 0 })));
     expect('REP-016', await answered(nothingNew(7)), 'Fetch after a record').equals({
       sessionId: 7,
       sessionEpoch: 1,
@@ -66,10 +69,10 @@ export default defineCase({
     });
 
     await answered(() => ({ errorCode: FETCH_SESSION_ID_NOT_FOUND }));
-    const afterLoss = await answered(whole(8, new Uint8Array(0)));
+    const afterLoss = await answered(withRecords(8, new Uint8Array(0)));
     expect('REP-017', afterLoss.offsets, 'partitions listed after FETCH_SESSION_ID_NOT_FOUND').equals([1n]);
     await answered(() => ({ errorCode: INVALID_FETCH_SESSION_EPOCH }));
-    const afterWrongEpoch = await answered(whole(9, new Uint8Array(0)));
+    const afterWrongEpoch = await answered(withRecords(9, new Uint8Array(0)));
     expect('REP-017', afterWrongEpoch.offsets, 'partitions listed after INVALID_FETCH_SESSION_EPOCH').equals([
       1n,
     ]);

@@ -5,6 +5,7 @@ import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { SessionLeader } from './session-leader.ts';
 
+/** Expects that the waiting Fetch of the follower has its broker id and its replica.fetch.* settings. */
 async function expectSettings(context: CaseContext, leader: SessionLeader): Promise<void> {
   const { cluster, expect } = context;
   const body: Partial<FetchRequest> = leader.waiting?.body ?? {};
@@ -34,6 +35,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of several partitions, and changes their logs step by step. After each step
+    // the offsets that the real follower has reported in its fetch session must match these logs.
     const { client, expect, topicName } = context;
     const leader = await SessionLeader.open(context);
     const followed = async (what: string): Promise<void> => {

@@ -11,7 +11,11 @@ import { expectReplica } from '../../testkit/records/derived-state.ts';
 import { endOf, type Log, markerBytes, scripted } from '../../testkit/records/log-scripts.ts';
 import { segmentSetting } from '../../testkit/records/segments.ts';
 
-/** The first segment has the first six batches, the second the next six. */
+/**
+ * The first log, with one word for each batch. `p` has no producer, `i` is idempotent, and `a` to `d` are
+ * transactional producers. A digit counts the records, `+` commits, `-` aborts, and `!` aborts with the next
+ * producer epoch. The first segment has the first six batches, the second the next six.
+ */
 const first = 'a2 i2 b1 b- i3 a- c1 b2 p1 c+ a1 d! b- i1 c2 a+ b1 c-';
 
 /**
@@ -77,6 +81,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as the leader of a real follower. In each new leader epoch it cuts its log back and
+    // appends other batches. The producers, transactions and files of the follower must always match that
+    // log.
     const { client, cluster, topicName, untestable } = context;
     const topic = topicName();
     const size =

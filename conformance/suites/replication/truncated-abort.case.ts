@@ -19,6 +19,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Only the leader gets an abort marker, and is killed. It returns and truncates the marker, and the
+    // producer commits. When that broker leads again, it must not report the transaction as aborted.
     const { client, cluster, expect, untestable } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
     const { topic } = await replicatedTopic(context, { count: 1 });

@@ -16,7 +16,7 @@ import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
-/** 900 Metadata requests. */
+/** The longest wait for an election. It allows 900 Metadata requests. */
 const electionMs = 89_900;
 
 export default defineCase({
@@ -31,6 +31,9 @@ export default defineCase({
   minEvidence: { committed: 1 },
 
   async run(context) {
+    // The replica `last` stores a record, and is cut off before it learns that the record is committed. The
+    // other two are killed in turn, so `last` follows a new leader and then leads. It must still have the
+    // record.
     const { client, cluster, expect, evidence, topicName } = context;
     await requireEffectiveCuts(context);
     const [first, next, last] = cluster.nodes as [number, number, number];
@@ -75,6 +78,7 @@ export default defineCase({
     destructive: true,
 
     async run(context) {
+      // Without network partitions, pauses keep `next` from learning that record `b` is committed.
       const { client, cluster, expect, axis, topicName, untestable } = context;
       const followsFirst = axis.elections === 2;
       if (followsFirst) for (const api of Object.keys(electingApis)) client.version(api);

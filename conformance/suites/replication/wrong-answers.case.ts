@@ -8,10 +8,11 @@ import { batch, concat } from '../../testkit/records/batches.ts';
 import { message } from '../../testkit/records/legacy-messages.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 
+/** Builds the batch that the follower needs next, at offset 2. `spec` replaces fields of its header. */
 const next = (spec: BatchSpec = {}, count = 1): Uint8Array =>
   batch(new Array(count).fill({ value: 'next' }), { baseOffset: 2n, partitionLeaderEpoch: 0, ...spec });
 
-/** The follower has the offsets 0 and 1. */
+/** Records that a follower with the offsets 0 and 1 must not append. */
 const damaged: Readonly<Record<string, Uint8Array>> = {
   'a wrong checksum': next({ crc: 1 }),
   'an old message with a wrong checksum': message(1, { offset: 2n, value: 'next', crc: 1 }),
@@ -37,6 +38,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The case acts as the leader of a real follower with two records. It answers with retriable errors, with
+    // offsets that the follower must not adopt, and with damaged batches. The follower must keep its log
+    // valid and go on fetching.
     const { client, expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     leader.epochs = [0, 0];
@@ -64,6 +68,7 @@ export default defineCase({
       );
     }
 
+    // The log start offset of the follower never falls, and its high watermark stops at its log end offset.
     for (const [logStartOffset, highWatermark, wanted] of [
       [1n, 1n, [1n, 1n]],
       [0n, 9n, [1n, 2n]],
