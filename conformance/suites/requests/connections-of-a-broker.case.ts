@@ -3,7 +3,7 @@ import type { Connection } from '../../driver/client/client.ts';
 import { BROKER, SET } from '../../testkit/admin/configs.ts';
 import { patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
-/** The controller has it too, and each broker connects to it several times. */
+/** The limit also applies to the controller, so it leaves room for the several connections of each broker. */
 const limit = 40;
 
 /** Sends a request and tells whether it is answered at once. */
@@ -23,6 +23,8 @@ export default defineCase({
   minEvidence: { waited: 1, closed: 1 },
 
   async run({ client, cluster, expect, evidence }) {
+    // Open connections until one is not served. It must be served when two others are closed. Then lower
+    // max.connections to 2, which must close the connection that was idle longest.
     // The controller of ZooKeeper mode also holds a connection to the broker.
     const connections: Connection[] = [];
     let last = await client.connect();

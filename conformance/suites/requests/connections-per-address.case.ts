@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 
-/** The controller has it too, and each broker connects to it several times. */
+/** The limit also applies to the controller, so it leaves room for the several connections of each broker. */
 const limit = 40;
 
 export default defineCase({

@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { bytesFetched: fetches * valueBytes },
 
   async run({ client, expect, evidence, topicName, random, untestable }) {
+    // Send twelve Fetch requests for 400 kB each, and read no response yet. Another client is still served,
+    // and afterwards all responses arrive whole and in order.
     const topic = topicName();
     await client.createTopic(topic);
     // The responses stay large if the broker compresses them.

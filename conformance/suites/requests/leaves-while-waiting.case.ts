@@ -8,6 +8,8 @@ export default defineCase({
   minEvidence: { left: 10, recordsFetched: 1 },
 
   async run(context) {
+    // Ten consumers disconnect while their Fetch waits. The Produce that would complete these requests must
+    // succeed, and another consumer must get its record.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

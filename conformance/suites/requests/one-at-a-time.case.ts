@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { rounds: 3 },
 
   async run({ client, expect, evidence, topicName }) {
+    // Send a Fetch that has to wait, and a Produce behind it on the same connection. The Fetch must time out
+    // empty before the broker handles the Produce.
     const topic = topicName();
     await client.createTopic(topic);
 

@@ -13,10 +13,13 @@ function errorIn(value: unknown): number {
   return ((value as Tree).errorCode as number) || (Object.values(value).map(errorIn).find(Boolean) ?? NONE);
 }
 
-/** No request of a row has succeeded, or the effect of one is unknown. */
+/** Thrown if no request of a write has succeeded, or if the effect of one is unknown. */
 class Undecided extends Error {}
 
-/** Runs a row with its requests together, or one after the other. It may throw `Undecided`. */
+/**
+ * Sends the requests of a write on several connections at once, or one after the other on one. It may throw
+ * `Undecided`.
+ */
 async function runRow(
   { client, cluster, topicName }: CaseContext,
   write: Write,
@@ -43,7 +46,10 @@ async function runRow(
   });
 }
 
-/** Checks a row. If it is also wrong without a race, other cases report that. */
+/**
+ * Expects that the concurrent requests have the effect of some serial order. If they go wrong without a race
+ * too, other cases report that.
+ */
 async function check(context: CaseContext, write: Write): Promise<void> {
   const { found, expected } = await runRow(context, write, true);
   const after = context.recentExchanges();
@@ -66,6 +72,8 @@ export default defineCase({
   minEvidence: { apis: 1 },
 
   async run(context) {
+    // Each entry of `writes` is an API that several connections use at once to change the same thing, such as
+    // four CreateTopics requests for one name.
     await context.eachExample(writes, async (write) => {
       if (!context.canCheck({ [write.api]: 0, ...write.apis })) return;
       await check(context, write).catch((error: unknown) => {

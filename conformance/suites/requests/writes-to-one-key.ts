@@ -1,9 +1,8 @@
 /**
- * The table of writes that several connections send to one key. Transactional ids have their own rule,
+ * The writes that `requests/one-key` sends on several connections at once, all to the same partition, topic,
+ * group or counter. Each prepares its topic, sends one request for each of `writers`, and returns what it has
+ * found and what every serial order of the successful requests gives. Transactional ids have their own rule,
  * TXN-048.
- *
- * Shape   a row prepares its topic, sends one request for each of `writers`, and returns a value with the one
- *         that every order of the successful requests gives.
  */
 import { same } from '../../driver/checks/values.ts';
 import type { Client } from '../../driver/client/client.ts';
@@ -22,7 +21,7 @@ import type { Tree } from '../../wire/tree.ts';
 export const writers = [0, 1, 2, 3];
 const timeoutMs = 30_000;
 
-/** The version of the row's API, and the request of each writer. Without a node they go to the controller. */
+/** Sends the request of each writer to `node`, or to the controller if none is given. */
 type Send = (
   version: number,
   bodyOf: (writer: number) => Tree,
@@ -31,7 +30,7 @@ type Send = (
 
 export interface Write {
   readonly api: string;
-  /** The APIs that it needs besides, or from a later version on. */
+  /** The other APIs that the write needs, or a later version of its own, with their lowest versions. */
   readonly apis?: Readonly<Record<string, number>>;
   readonly what: string;
   /** `send` returns the responses without an error, of which there is at least one. */

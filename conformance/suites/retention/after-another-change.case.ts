@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The broker's file sets a retention of 30 days. After a dynamic change of an unrelated setting, a record
+    // of 10 days must stay, which the default of 7 days would delete.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { subjectDefaults: true });

@@ -32,6 +32,8 @@ export default defineCase({
   minEvidence: { kept: 3 },
 
   async run(context) {
+    // With a retention of one day, write five segments: two expired ones, one with an expired and a new
+    // record (offsets 2 and 3), and two young ones. Only the first two may be deleted.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await createForRetention(context, topic, { 'retention.ms': String(dayMs), 'retention.bytes': '-1' });

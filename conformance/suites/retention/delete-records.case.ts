@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { unchanged: 2, refused: 4 },
 
   async run(context) {
+    // Delete more and more of twelve records, and repeat one deletion. Then try offsets outside the log,
+    // which get error code 1 (OFFSET_OUT_OF_RANGE), and −1, which deletes all records.
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();

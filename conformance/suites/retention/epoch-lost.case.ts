@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { answers: 2 },
 
   async run(context) {
+    // Write three records in each of two leader epochs, and delete those of the first. OffsetForLeaderEpoch
+    // must still say that it ended at offset 3.
     const { client, cluster, expect, evidence, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

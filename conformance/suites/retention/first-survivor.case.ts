@@ -14,6 +14,7 @@ export default defineCase({
   waitsFor: ['retention'],
 
   async run(context) {
+    // Of four segments only the second has not expired. Retention deletes the first, and stops there.
     const { expect, topicName } = context;
     const topic = topicName();
     await createForRetention(context, topic, { 'retention.ms': String(dayMs) });

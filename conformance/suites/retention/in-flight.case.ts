@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { answers: 6 },
 
   async run(context) {
+    // Send six large Fetch requests without reading the responses, and delete their segments. Each response
+    // must then have intact batches, or OFFSET_OUT_OF_RANGE.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     // After file.delete.delay.ms Kafka closes the files, and with them the connections of slow consumers.

@@ -35,6 +35,8 @@ export default defineCase({
   },
 
   async run(context) {
+    // Let a segment expire in one topic and then in another. Two different retention checks delete them, so
+    // the time between them shows the interval. Then delete a topic, whose directory must stay for the delay.
     const { client, cluster, expect, topicName } = context;
     const [first, second] = [topicName('first'), topicName('second')];
     const configs = { 'retention.ms': String(dayMs), 'file.delete.delay.ms': String(delayMs) };

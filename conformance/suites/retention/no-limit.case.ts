@@ -9,8 +9,8 @@ import {
 } from '../../testkit/records/retention.ts';
 
 /**
- * Name, limits, and the expected earliest offset of a log with five segments, three of which are two days
- * old.
+ * Name, retention.ms, retention.bytes, and the expected earliest offset of a log with five segments, of which
+ * the first three are two days old.
  */
 const topicsOf = (batchBytes: number): readonly (readonly [string, string, string, bigint])[] => [
   ['neither', '-1', '-1', 0n],

@@ -9,6 +9,8 @@ export default defineCase({
   needs: ['time'],
 
   async run(context) {
+    // Write three segments, and fetch from the two closed ones with a min_bytes of 1 MB. The response must
+    // come long before max_wait_ms.
     const { client, expect, topicName } = context;
     const topic = topicName();
     const batchBytes = await agedBatchBytes(context);

@@ -13,6 +13,8 @@ export default defineCase({
   minEvidence: { answers: 3 },
 
   async run(context) {
+    // An idempotent producer writes sequences 0 to 3, and all its records are deleted. A retry must still get
+    // its original offset, and sequence 4 must be appended.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await createForRetention(context, topic, { 'retention.ms': '-1' });

@@ -15,6 +15,7 @@ import {
 
 const old = 2n * dayMs;
 
+/** A log with one record in each segment, under a retention of one day and a size limit. */
 interface Scenario {
   readonly requirement: 'RET-001' | 'RET-002';
   /** The age of each segment. */
@@ -23,7 +24,9 @@ interface Scenario {
   readonly segments: number;
   /** The size of a further segment before these, in segments. */
   readonly firstSize?: number;
+  /** The offset of a DeleteRecords request. */
   readonly deletedBelow?: bigint;
+  /** The expected log start offset after retention. */
   readonly start: bigint;
 }
 

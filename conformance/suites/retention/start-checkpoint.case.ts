@@ -9,7 +9,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const config = { 'log.flush.start.offset.checkpoint.interval.ms': '300' };
-/** Several intervals. No response shows that a checkpoint was written. */
+/** A wait of several checkpoint intervals. No response shows that a checkpoint was written. */
 const checkpointMs = 2_000;
 
 /**
@@ -66,6 +66,9 @@ export default defineCase({
     destructive: true,
 
     async run(context) {
+      // Without access to the files, check that a checkpoint does no harm after a kill: a new topic must not
+      // inherit the log start offset of a deleted one with its name, and no record is appended below the
+      // start.
       const { client, cluster, expect, offers, topicName } = context;
       const [reused, cut] = [topicName('reused'), topicName('cut')];
       const node = cluster.nodes[0]!;

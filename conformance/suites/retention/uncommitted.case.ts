@@ -28,6 +28,8 @@ export default defineCase({
   minEvidence: { kept: 1, deleted: 1 },
 
   async run(context) {
+    // Cut off the follower, and write expired records with acks=1. They are above the high watermark, so
+    // retention must keep them until the follower is back.
     const { client, cluster, expect, evidence, topicName, untestable } = context;
     await requireEffectiveCuts(context);
     const [leader, follower] = cluster.nodes as [number, number];

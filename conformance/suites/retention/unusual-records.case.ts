@@ -19,6 +19,8 @@ export default defineCase({
   waitsFor: ['retention'],
 
   async run(context) {
+    // Store batches with extreme timestamps, and close their segment with one large batch. Retention by
+    // append time or by size must delete them all.
     const { client, cluster, expect, topicName } = context;
     await context.eachExample(limits, async ([id, name, limit]) => {
       const topic = topicName(name);

@@ -8,7 +8,11 @@ import { errorOfGrowth } from './placing.ts';
 
 const count = 10;
 
-/** The replicas of the partitions from `before` on, as the requirement places them. */
+/**
+ * Returns the replicas that Kafka chooses for the partitions from number `before` on. `ids` are the sorted
+ * live brokers, and `first` the replicas of partition 0. The first replicas go round the brokers, and the
+ * distance to the followers shifts by one with each full round.
+ */
 function placed(ids: readonly number[], first: readonly number[], before: number): number[][] {
   const start = Math.max(
     0,
@@ -32,6 +36,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Register three fake brokers in ZooKeeper, and grow topics to ten partitions. The new partitions must
+    // continue the placement of partition 0, even if its broker (902, 999) is not live. Explicit assignments
+    // with another number of replicas, or with a broker twice, are refused.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     // The order of the registrations is not that of the ids.

@@ -21,6 +21,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as a leader in ZooKeeper mode, and asks the controller to shrink its ISR. Each wrong
+    // epoch is refused and leaves the state znode alone. The right epochs change only the ISR and the
+    // partition epoch.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

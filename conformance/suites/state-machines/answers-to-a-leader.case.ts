@@ -19,6 +19,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as a broker in ZooKeeper mode, and sends the controller AlterPartition and
+    // AllocateProducerIds. Invalid requests change no znode, a repeated ISR change gets the same response,
+    // and each block of producer ids follows the last one in ZooKeeper.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -24,6 +24,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake broker keeps one topic in a reassignment and another in its deletion. Requests that would change
+    // them meanwhile must be refused, and leave their znodes alone.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [moved, deleted] = [topicName('moved'), topicName('deleted')];

@@ -13,6 +13,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Delete a topic by writing its znode in /admin/delete_topics, while a fake follower records the requests
+    // of the controller. Leader −2 announces the deletion. The znodes of the topic must stay until the
+    // follower has answered the StopReplica that deletes its replica.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -4,7 +4,7 @@ import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
-const orders = '/admin/delete_topics';
+const deletionsPath = '/admin/delete_topics';
 
 export default defineCase({
   id: 'state-machines/deletion-switched-off',
@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // With delete.topic.enable=false, write a deletion znode: once for an active controller, and once before
+    // an election. The controller must remove the znode and keep the topic.
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const topic = topicName();
@@ -22,9 +24,9 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'kept');
     const expectIgnored = async (when: string): Promise<void> => {
-      const look = async (): Promise<string[]> => await zookeeper.children(orders);
+      const look = async (): Promise<string[]> => await zookeeper.children(deletionsPath);
       const left = await client.eventually(look, ({ length }) => length === 0);
-      expect('STM-021', left, `children of ${orders} ${when}`).equals([]).orStop();
+      expect('STM-021', left, `children of ${deletionsPath} ${when}`).equals([]).orStop();
       expect('STM-021', await zookeeper.children('/brokers/topics'), `topics ${when}`)
         .holds((names: readonly string[]) => names.includes(topic), 'the topic stays')
         .orStop();
@@ -33,11 +35,11 @@ export default defineCase({
       ]);
     };
 
-    await zookeeper.change({ create: `${orders}/${topic}` });
+    await zookeeper.change({ create: `${deletionsPath}/${topic}` });
     await expectIgnored('with an active controller');
 
     await withoutController({ client, zookeeper }, cluster.nodes);
-    await zookeeper.change({ create: `${orders}/${topic}` }, { delete: '/controller' });
+    await zookeeper.change({ create: `${deletionsPath}/${topic}` }, { delete: '/controller' });
     await expectIgnored('after an election');
   },
 });

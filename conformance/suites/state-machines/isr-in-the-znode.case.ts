@@ -24,6 +24,7 @@ const fetchVersion = 10;
 const listed = ({ body }: NodeRequest): readonly Tree[] =>
   (body.ungroupedPartitionStates ?? body.ungroupedPartitions ?? []) as readonly Tree[];
 
+/** Builds the fake broker's successful response in these old versions. */
 function oldAnswer(request: NodeRequest): Tree {
   if (request.api !== 'LeaderAndIsr' && request.api !== 'StopReplica') return goodAnswer(request);
   const partitionErrors = listed(request).map(({ topicName, partitionIndex }) => ({
@@ -45,6 +46,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Under inter.broker.protocol.version 2.1 a leader writes its ISR to the state znode itself. A fake
+    // follower lags and then catches up, and the znode and the metadata must show that.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
@@ -99,8 +102,9 @@ export default defineCase({
       sorted([node, follower]),
     );
 
-    // Another node writes the znode. A leader that has removed the follower again before is not stopped by
-    // that.
+    // Name another leader in the znode: the former one must neither overwrite it nor acknowledge records.
+    // This is skipped if it has already shrunk the ISR again, because it then needs no further write to the
+    // znode.
     const path = statePath(topic);
     const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
     if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {

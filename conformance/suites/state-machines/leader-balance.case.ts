@@ -19,6 +19,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Three fake brokers are preferred leaders of partitions that `leader` leads. With 25 % permitted,
+    // `atTheLimit` (one of four) and `behind` (not in the ISR) must not be elected, and `aboveIt` must.
     const { client, expect, topicName } = context;
     const fake = await joined(context, leader);
     for (const id of [atTheLimit, aboveIt, behind]) await joined(context, id);

@@ -17,6 +17,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Write the two admin znodes that tools used before the APIs existed: a reassignment that adds a fake
+    // broker, and then a preferred election. The controller must carry out each, and delete its znode.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
@@ -24,12 +26,12 @@ export default defineCase({
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[node]]);
-    const order = async (path: string, partition: object): Promise<void> => {
+    const writeAdminZnode = async (path: string, partition: object): Promise<void> => {
       const data = JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...partition }] });
       await zookeeper.change({ create: path, data });
     };
 
-    await order(reassignments, { replicas: [added, node] });
+    await writeAdminZnode(reassignments, { replicas: [added, node] });
     const left = await client.eventually(
       async () => {
         await fetchAsFollower(context, fake, { node, topic });
@@ -44,7 +46,7 @@ export default defineCase({
     const before = await storedPartition(zookeeper, topic);
     expect('STM-014', before?.leader, 'leader', 'cluster-state').equals(node);
 
-    await order(elections, {});
+    await writeAdminZnode(elections, {});
     const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
     expect('STM-015', after?.leader, 'leader after the election', 'cluster-state').equals(added);
     const done = await client.eventually(

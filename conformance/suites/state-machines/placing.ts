@@ -1,4 +1,4 @@
-/** Topics and partitions whose replicas the broker chooses. */
+/** Creates topics and adds partitions without assignments, so that the broker chooses their replicas. */
 import type { Client } from '../../driver/client/client.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 

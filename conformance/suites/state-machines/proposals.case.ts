@@ -22,6 +22,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as three brokers in ZooKeeper mode, of which `lost` leaves, and proposes ISRs with
+    // AlterPartition. First come the versions 0 to 2, with and without the lost replica.
     const { client, expect, topicName } = context;
     const leaving = await joined(context, lost);
     const unclean = topicName('unclean');
@@ -80,6 +82,7 @@ export default defineCase({
       );
     });
 
+    // A proposal must fail if another node has changed the state znode meanwhile.
     const writes: readonly (readonly [what: string, fields: Tree])[] = [
       ['ISR', { isr: [follower, leader] }],
       ['leader epoch', { isr: [leader], leader_epoch: 1 }],
@@ -103,6 +106,8 @@ export default defineCase({
       ]);
     });
 
+    // After an unclean election the leader is recovering (state 1), and may add no follower until it has
+    // reported the end of that (state 0).
     mustSucceed('ElectLeaders', await errorOfElection(client, unclean, 'unclean'));
     const { leaderEpoch, partitionEpoch } = (await storedPartition(zookeeper, unclean))!;
     const rows: readonly (readonly [

@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Racks a, b and c have different numbers of brokers; the real ones are in b. Each new partition must use
+    // as many racks as it can. When a broker without a rack has registered, no topic can be placed.
     const { client, cluster, expect, topicName } = context;
     for (const [id, rack] of fakeBrokers.slice(1)) await joined(context, id, rack);
     const { zookeeper } = await joined(context, ...fakeBrokers[0]!);

@@ -20,6 +20,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as the brokers a, b and c in ZooKeeper mode. Each topic begins on a alone, and the case
+    // moves its reassignment on by proposing ISRs with AlterPartition (`errorOfProposal`).
     const { client, expect, topicName } = context;
     const [leader, second, third] = [
       await joined(context, a),
@@ -33,7 +35,7 @@ export default defineCase({
       await createAssigned(both, topic, [[a]]);
       return topic;
     };
-    /** Replicas, adding and removing replicas, leader and ISR. */
+    /** Returns [replicas, adding replicas, removing replicas, leader, ISR] as ZooKeeper has them. */
     const stored = async (topic: string): Promise<unknown> => {
       // The controller answers this when it has done its earlier work.
       await inProgress(client, topic);
@@ -113,6 +115,7 @@ export default defineCase({
     ]);
     expect('STM-028', await isStopped(third, replaced, true), 'the second target is deleted').equals(true);
 
+    // The admin znode lists three reassignments and an unknown topic. Each entry must go when it ends.
     const listed = [await created('ended'), await created('changed'), await created('cancelled')];
     const [ended, changed, cancelled] = listed as [string, string, string];
     const partitions = [...listed, topicName('unknown')].map((topic) => ({
@@ -143,6 +146,7 @@ export default defineCase({
       expect('STM-029', left, `topics in ${orders} after ${what}`).equals(wanted).orStop();
     }
 
+    // A topic that is deleted during its reassignment must be gone when that has ended.
     const body = { topicNames: [changed], timeoutMs: 500 };
     await client.call('DeleteTopics', client.version('DeleteTopics', 5), body);
     await inProgress(client, changed);

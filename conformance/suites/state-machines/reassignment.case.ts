@@ -18,6 +18,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Add a fake broker as a replica. LeaderAndIsr and the topic's znode must name it as an adding replica,
+    // and the znode must stop doing so when that broker has fetched up to the log end.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -23,6 +23,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake follower refuses the StopReplica that deletes its replica: for one partition, and for a whole
+    // request. The topics must keep their znodes, and get no new partition. When the follower registers again
+    // and agrees, the deletion ends.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

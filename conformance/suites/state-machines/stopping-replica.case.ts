@@ -16,6 +16,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The fake broker `stopping` sends ControlledShutdown. Its partition gets a leader that is in sync, and
+    // until it registers again it may not join an ISR, be the target of a reassignment, or lead a new
+    // partition.
     const { client, expect, topicName } = context;
     const [staying, fake] = [await joined(context, leader), await joined(context, stopping)];
     const { zookeeper } = staying;

@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Create a topic by writing its znode: it must get a leader and a topic id. Malformed topic znodes must
+    // not stop the controller from creating later topics, or cause an election.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const zookeeper = await ZooKeeper.open(context);

@@ -21,6 +21,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Assign a partition to a broker that is not registered. It gets no state znode, and requests that wait
+    // for its leader time out although their assignments are stored. It gets its leader when the broker
+    // registers.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

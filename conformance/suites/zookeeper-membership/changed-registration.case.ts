@@ -11,6 +11,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake broker writes another port into its registration znode, twice. Metadata must show each.
     const { client, cluster, expect } = context;
     const fake = await FakeZkBroker.register(context, id);
     await fake.untilReceived('UpdateMetadata', 'MEM-008');

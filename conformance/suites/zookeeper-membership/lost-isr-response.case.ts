@@ -8,6 +8,8 @@ export default defineCase({
   ...withLostWrites,
 
   async run(context) {
+    // Stop a broker, and start it again while the others lose the responses to their writes in ZooKeeper. It
+    // must rejoin the ISR all the same, and the partition must accept a record.
     const { partition, leader: node } = await partitionBesideController(context);
     const losing = partition.brokers.others(node);
     await expectRecovery(context, 'MEM-016', partition, { action: 'stop', node, losing: [] });

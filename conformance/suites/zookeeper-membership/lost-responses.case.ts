@@ -8,6 +8,8 @@ export default defineCase({
   ...withLostWrites,
 
   async run(context) {
+    // Stop and start the leader and then the controller, while the brokers in `losing` lose the responses to
+    // their writes in ZooKeeper. After each step the running brokers must form the ISR and accept a record.
     const { partition, controller, leader } = await partitionBesideController(context);
 
     // A stop makes the brokers elect a leader or a controller, and a start makes one of them register.

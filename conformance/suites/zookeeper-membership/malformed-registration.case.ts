@@ -14,6 +14,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Write malformed znodes under /brokers/ids. The controller must keep its epoch, give new topics their
+    // leaders, and notice new brokers. A controller that is elected while one exists must work once it is
+    // deleted.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const fake = await FakeZkBroker.open(context, joining);

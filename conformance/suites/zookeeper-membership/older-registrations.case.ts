@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** The fields that each version has added; the last one belongs to no version. */
+/** The fields that the versions 1 to 5 of a registration have added. `comment` belongs to no version. */
 const added = [
   'version host port jmx_port timestamp',
   'endpoints',
@@ -19,6 +19,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Register a fake broker in each version of the znode. Metadata must list its port, and its rack from
+    // version 3 on.
     const { client, cluster, expect } = context;
     await context.eachExample(added.keys(), async (version) => {
       const fake = await FakeZkBroker.open(context, 901 + version);

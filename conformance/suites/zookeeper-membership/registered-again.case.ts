@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake broker replaces its registration, as after a quick restart. The controller must send it
+    // UpdateMetadata and LeaderAndIsr again, with the new broker epoch.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

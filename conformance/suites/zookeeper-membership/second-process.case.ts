@@ -10,6 +10,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Stop a broker, and register its id from another ZooKeeper session. The broker must refuse to start and
+    // leave that znode alone. It starts when the znode is gone.
     const { client, cluster, expect } = context;
     const [node] = cluster.nodes as [number];
     const path = `/brokers/ids/${node}`;

@@ -19,6 +19,8 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // Delay the messages from ZooKeeper to the controller, and restart another broker meanwhile. Its
+    // partition must accept records again, although the controller has never seen it absent.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const controller = await controllerOf(client);
