@@ -16,6 +16,9 @@ export default defineCase({
   apis: { Fetch: 4, InitProducerId: 0 },
 
   async run(context) {
+    // Abort transactions with their markers at different distances, and move their records to the remote
+    // tier. From every offset, a read_committed Fetch must list the aborted transactions that a consumer
+    // needs to drop exactly these records. `end(false)` aborts.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const [one, other] = [

@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ListOffsets: 9, IncrementalAlterConfigs: 0, DeleteRecords: 0 },
 
   async run(context) {
+    // Write 23 records, five to a segment, and follow two offsets through copying, local deletion and
+    // DeleteRecords: the earliest local one (timestamp −4) and the highest copied one (−5).
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
     const expectBoundaries = async (state: string, offsets: readonly bigint[]): Promise<void> => {

@@ -14,6 +14,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Prepare topics whose first 20 of 23 records are only remote, delete records of two of them, and add a
+    // local one. After each clean stop the checkpoint files must have the start of the whole log, not that of
+    // its local part.
     const { client, cluster, expect } = context;
     const whole = await mostlyRemote(context, { suffix: 'whole' });
     const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });

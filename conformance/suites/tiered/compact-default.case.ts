@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Set log.cleanup.policy=compact as a broker default for a while, and remove it. A topic whose records
+    // are mostly remote must keep all of them, whether or not the broker accepts the change.
     const { client, expect } = context;
     const topic = await mostlyRemote(context);
     const leader = String(await client.leaderOf(topic.name));

@@ -5,8 +5,8 @@ import { hasLocalRetention, localBytes, tieredConfigs, tieringPauses } from '../
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
- * Later records replace them: inside a segment, at the start of one, and at the ends of all that become
- * remote.
+ * The offsets that compaction removes, because record 20 has their key. Segments have five records, so the
+ * gaps are inside a segment, at the start of one, and at the ends of all that become remote.
  */
 const replaced = [4, 6, 9, 10, 14, 19];
 const keyOf = (index: number): string => (replaced.includes(index) || index === 20 ? 'same' : `k${index}`);
@@ -21,6 +21,8 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // Compact an ordinary topic, and then make it tiered. A Fetch or a lookup by time that aims at a removed
+    // record must continue with the next remaining one.
     const { client, cluster, expect, untestable } = context;
     const topic = await TieredTopic.create(context, { tiering: 'off' });
     await topic.write(28, { keyOf });

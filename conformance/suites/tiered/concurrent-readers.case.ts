@@ -13,6 +13,8 @@ export default defineCase({
   apis: { Fetch: 4, InitProducerId: 0 },
 
   async run(context) {
+    // Nine consumers read remote records at once. For each of three offsets and size limits, one reads a
+    // topic with transactions uncommitted, one reads it committed, and one reads another topic.
     const { client } = context;
     const topic = await TieredTopic.create(context);
     const transactions = await writeTransactions(context, topic, 'writer');

@@ -12,6 +12,9 @@ export default defineCase({
   apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // Offsets 0 to 19 are remote, five to a segment. With remote.log.copy.disable no further segment is
+    // copied, but the remote ones can be read and retention still deletes them. Copying resumes when it is
+    // allowed again.
     const { expect } = context;
     const topic = await mostlyRemote(context);
     await topic.untilCopied(19n);

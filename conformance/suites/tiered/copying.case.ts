@@ -11,6 +11,8 @@ export default defineCase({
   apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // Fill five segments of five records, and make the topic tiered (`evict`). The four closed segments are
+    // copied. The active one, from offset 20 on, is copied only when another record closes it.
     const { expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'off' });
     await topic.write(25);

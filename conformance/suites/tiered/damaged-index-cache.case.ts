@@ -4,7 +4,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const cache = 'remote-log-index-cache';
-/** The damage of each segment, by its base offset. */
+/** For the segments at offsets 0 and 5: which cached index gets wrong entries, and which is removed. */
 const harms: Readonly<Record<string, { readonly damaged: string; readonly missing: string }>> = {
   0: { damaged: 'index', missing: 'timeindex' },
   5: { damaged: 'timeindex', missing: 'index' },
@@ -20,6 +20,8 @@ export default defineCase({
   minEvidence: { damaged: 1 },
 
   async run(context) {
+    // Read remote segments, so that the broker caches their indexes on its disk, and damage that cache during
+    // a restart. Fetches and a lookup by time must still be right.
     const { client, cluster, expect, evidence } = context;
     const topic = await mostlyRemote(context);
     await topic.read();

@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Delete the records below offset 7, inside the segment of offsets 5 to 9: in one topic after its copy,
+    // in another before. After a kill, offsets 5 and 6 must not be served again.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 1);
     const copiedFirst = await mostlyRemote(context, { suffix: 'copied-first', replicas });

@@ -26,6 +26,8 @@ export default defineCase({
   apis: { CreateTopics: 1, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // While copying is disabled, a local retention must equal the total one, or be −2, which means the same.
+    // Tiering can be turned off only together with remote.log.delete.on.disable=true.
     const { client, expect, topicName } = context;
     const plain = topicName('plain');
     await client.createTopic(plain);

@@ -5,7 +5,7 @@ import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** Partitions 0 and 1 are remote at offset 0, partition 2 is local. */
+/** The partitions of each Fetch, in its order. At offset 0, partitions 0 and 1 are remote and 2 is local. */
 const orders = [[0], [0, 2], [2, 0], [0, 1, 2]] as const;
 
 /** max_bytes and partition_max_bytes, in batches. */
@@ -30,6 +30,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
+    // Fetch each list of partitions with each pair of limits. The first batch always comes whole, and apart
+    // from that the response keeps both limits.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { partitions: 3 });
     const [second, local] = [topic.partition(1), topic.partition(2)];

@@ -14,6 +14,7 @@ export default defineCase({
   apis: { ListOffsets: 8 },
 
   async run(context) {
+    // Fetch in the name of a follower at offsets 0 and 19, which the leader has only in the remote tier.
     const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = await mostlyRemote(context, { replicas: [leader, follower] });

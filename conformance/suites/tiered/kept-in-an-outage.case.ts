@@ -14,6 +14,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Make the remote tier unavailable, and write more segments, which local retention would delete once they
+    // are copied. When the tier is back, every acknowledged record must be there.
     const { client, cluster, untestable } = context;
     if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
     const topic = await TieredTopic.create(context);

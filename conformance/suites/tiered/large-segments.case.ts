@@ -11,6 +11,8 @@ export default defineCase({
   apis: { Fetch: 4, ListOffsets: 1 },
 
   async run(context) {
+    // Write six large batches of two records, and move the first five to the remote tier. Fetches and lookups
+    // by time must find records far inside that segment.
     const { expect } = context;
     const topic = await TieredTopic.create(context, { isLarge: true });
     await topic.write(6, { recordsEach: 2 });

@@ -17,6 +17,8 @@ export default defineCase({
   config: { 'follower.fetch.last.tiered.offset.enable': 'true' },
 
   async run(context) {
+    // The leader has copied offsets 0 to 19, and still has 10 and later on its disk. A new replica must begin
+    // its local log at 20, and serve all records when it leads.
     const { cluster, expect } = context;
     const [first, added] = cluster.nodes as [number, number];
     const topic = await TieredTopic.create(context, { replicas: [first], tiering: 'keep-local' });

@@ -16,6 +16,8 @@ export default defineCase({
   apis: { ...movingApis, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // Write in three leader epochs. The epochs that Fetch, ListOffsets and OffsetForLeaderEpoch report for
+    // the local records must be the same when they are remote, also at the next leader.
     const { cluster, expect } = context;
     await requireListedReplicas(context);
     const [first, second] = cluster.nodes as [number, number];

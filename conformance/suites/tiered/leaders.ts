@@ -11,7 +11,7 @@ import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import { endOfEpoch, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** The APIs for these steps. */
+/** The APIs that are needed to move a leader and to ask for its epochs. */
 export const movingApis = { ...electingApis, OffsetForLeaderEpoch: 2 };
 
 /**
@@ -35,8 +35,8 @@ export async function moveToNewReplica(
 }
 
 /**
- * What clients learn about the leader epochs of the records from this offset on, which were written one to a
- * batch.
+ * Returns the leader epochs that Fetch, ListOffsets and OffsetForLeaderEpoch report from this offset on. Each
+ * batch must have one record, and each segment five.
  */
 export async function epochsOf(
   { client }: CaseContext,

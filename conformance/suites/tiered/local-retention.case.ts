@@ -7,9 +7,10 @@ import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered
 
 const hourMs = 60n * minuteMs;
 
+/** A local retention setting, and the local log start offset that it must lead to. */
 interface Limit {
   readonly configs: (batchBytes: number) => Record<string, string>;
-  /** So many records are two hours old, the others are new. */
+  /** The number of records at the start of the log that are two hours old. The others are new. */
   readonly old?: number;
   readonly localStart: bigint;
 }

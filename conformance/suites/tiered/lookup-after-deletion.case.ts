@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ListOffsets: 1, DeleteRecords: 0 },
 
   async run(context) {
+    // Segments have five records. The first is the match for the time of record 7 only because of record 1.
+    // When that is deleted, the lookup must go on to offset 7 in the second segment.
     const { client, expect, untestable } = context;
     if (boundaryOf(context) === 'none') untestable('the subject has no remote segments beside local ones');
     const topic = await TieredTopic.create(context);

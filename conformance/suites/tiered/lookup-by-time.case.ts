@@ -22,6 +22,8 @@ export default defineCase({
   apis: { ListOffsets: 1, DeleteRecords: 0 },
 
   async run(context) {
+    // Write 46 records whose timestamps are partly out of order, and move 40 to the remote tier. Each lookup
+    // must return the first record at or after its time, also after DeleteRecords and in compressed batches.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const timestamps = Array.from(

@@ -12,6 +12,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Remove leader-epoch-checkpoint during a restart, when the first 20 records are only remote. The log
+    // must still start at offset 0, and serve them.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 1);
     const topic = await mostlyRemote(context, { replicas });

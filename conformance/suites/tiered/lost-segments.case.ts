@@ -17,6 +17,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // An unclean election cuts the log back to 7 records, so the later remote segments of the old leader are
+    // lost. The new leader writes 21 more. Retention by size must count only these 28, and the objects of the
+    // lost segments must be removed when the log start offset has left the old leader's records.
     const { cluster, expect, untestable } = context;
     const topic = await afterUncleanElection(context);
     const running = { replicas: cluster.nodes.slice(1, 2) };

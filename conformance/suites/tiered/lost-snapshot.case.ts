@@ -15,6 +15,9 @@ export default defineCase({
   minEvidence: { removed: 1 },
 
   async run(context) {
+    // A transaction has its record at offset 3, which is remote, and its abort marker in the local segment.
+    // After a kill that loses the local producer snapshots, a read_committed consumer must still skip offset
+    // 3.
     const { cluster, expect, evidence } = context;
     const replicas = cluster.nodes.slice(0, 1);
     const topic = await TieredTopic.create(context, { replicas });

@@ -4,7 +4,7 @@ import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { boundaryOf } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** The order of the segments in time. The latest ones are the first to be deleted. */
+/** The rank in time of each segment of five records. Some of the latest are among the first to be deleted. */
 const ranks = [3, 15, 1, 9, 2, 5, 12, 4, 7, 0, 10, 6, 8, 13, 11, 14];
 /** Inside a segment the middle record is the latest. */
 const secondsOf = (index: number): number => 10 * ranks[Math.floor(index / 5)]! + [1, 0, 4, 2, 3][index % 5]!;
@@ -18,6 +18,8 @@ export default defineCase({
   apis: { ListOffsets: 1, DeleteRecords: 0 },
 
   async run(context) {
+    // Let the log grow and lose its first segments in turn; each step gives its start and end offset. After
+    // each step, look up two times for every segment, and read all records.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const timestampOf = (index: number): bigint => topic.timestampOf(secondsOf(index));

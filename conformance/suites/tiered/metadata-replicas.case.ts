@@ -14,6 +14,8 @@ export default defineCase({
   apis: { Metadata: 4 },
 
   async run(context) {
+    // Ask for 50 replicas of __remote_log_metadata, more than there are brokers. The broker must not create
+    // it with fewer, and must keep serving the records that it cannot copy.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     await topic.write(11);

@@ -15,6 +15,9 @@ export default defineCase({
   apis: { ListOffsets: 9, DeleteRecords: 0, DescribeConfigs: 0 },
 
   async run(context) {
+    // Copy two segments of five records in each of four partitions, delete the first of partition 0, and read
+    // __remote_log_metadata. The states of a segment are 0 and 1 for the start and end of its copy, and 2 and
+    // 3 for those of its deletion.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { partitions: 4 });
     const partitions = [topic, ...[1, 2, 3].map((index) => topic.partition(index))];

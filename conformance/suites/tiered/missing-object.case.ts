@@ -8,7 +8,10 @@ import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topi
 import { parseBatches } from '../../wire/batch.ts';
 import { allKeys, objectsWith, segmentObjects } from './objects.ts';
 
-/** The Fetch may fail, wait, or be served from a cache. */
+/**
+ * Expects that neither a Fetch nor a lookup by time skips record `index`, whose object is missing. They may
+ * fail, wait, or be served from a cache.
+ */
 async function expectNoSkip(
   context: CaseContext,
   topic: TieredTopic,
@@ -38,7 +41,9 @@ async function expectNoSkip(
   await independently(context, fetch, lookUp);
 }
 
-/** Partition 0 needs the missing object, partition 1 is local. */
+/**
+ * Expects that a Fetch of two partitions fails for 0, which needs the missing object, and serves the local 1.
+ */
 async function expectOthersServed(
   context: CaseContext,
   topic: TieredTopic,
@@ -67,7 +72,10 @@ async function expectOthersServed(
   ).equals(local.written());
 }
 
-/** The batch may be served as it is stored: its checksum tells the consumer. */
+/**
+ * Expects that a damaged object makes no request skip record `index`. The batch may be served as it is
+ * stored, because its checksum tells the consumer.
+ */
 async function expectNoSkipOfDamage(
   context: CaseContext,
   topic: TieredTopic,
@@ -99,7 +107,10 @@ async function expectNoSkipOfDamage(
   await independently(context, fetch, lookUp);
 }
 
-/** Each damage is in another segment, which the broker has not read yet. */
+/**
+ * Flips bits in remote records and shortens remote indexes, each in a segment that the broker has not read
+ * yet.
+ */
 async function expectDamageNotSkipped(context: CaseContext): Promise<void> {
   const { remote } = context.cluster;
   const older = await allKeys(context);
@@ -135,6 +146,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Of 23 records, five to a segment, the first 20 are only remote. Remove the object with record 7, and
+    // then two index objects, and put each back afterwards.
     const { cluster } = context;
     const older = await allKeys(context);
     const topic = await mostlyRemote(context, { partitions: 2 });

@@ -5,6 +5,7 @@ import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/
 import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects } from './objects.ts';
 
+/** A damage to the remote objects with this suffix, which a new replica needs to build its state. */
 interface Harm {
   readonly id: 'TIR-054' | 'TIR-056';
   readonly suffix: string;
@@ -39,6 +40,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Damage the remote producer snapshots or leader epochs of each topic, and add a replica. It must stay
+    // out of the ISR until the objects are restored, and then join.
     const { client, cluster, expect } = context;
     const [leader, added] = cluster.nodes as [number, number];
     const harmed: { harm: Harm; topic: TieredTopic; originals: Map<string, Uint8Array> }[] = [];

@@ -16,6 +16,8 @@ export default defineCase({
   apis: { ...movingApis, ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // Segments have five records. The first leader copies two of them, and the next one must continue at
+    // offset 10, without a gap or a second copy.
     const { cluster, expect, offers } = context;
     const [first, second] = cluster.nodes as [number, number];
     const topic = await TieredTopic.create(context, { replicas: [first, second], tiering: 'keep-local' });

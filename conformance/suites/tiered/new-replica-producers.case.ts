@@ -23,6 +23,8 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0, Fetch: 4, InitProducerId: 0 },
 
   async run(context) {
+    // An idempotent batch and the beginning of an aborted transaction are only remote when the partition
+    // moves to a new replica. That replica must hide the aborted records, and recognize a retry of the batch.
     const { client, cluster, expect, untestable } = context;
     const [first, added] = cluster.nodes as [number, number];
     const topic = await TieredTopic.create(context, { replicas: [first] });

@@ -19,6 +19,8 @@ export default defineCase({
   axes: { laterEpochAt: [12, 10, 7] },
 
   async run(context) {
+    // Write 23 records in two leader epochs, keep those from offset 10 on local, and delete those below 2. A
+    // new replica must fetch only the local ones, and as leader report the same records and epochs.
     const { client, cluster, expect, axis, untestable } = context;
     const [first, second, added] = cluster.nodes as [number, number, number];
     const topic = await TieredTopic.create(context, { replicas: [first, second], tiering: 'keep-local' });

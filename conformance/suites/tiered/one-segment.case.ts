@@ -12,6 +12,8 @@ export default defineCase({
   needs: ['remote'],
 
   async run(context) {
+    // The first 20 records are only remote, five to a segment. A Fetch returns whole batches up to the end of
+    // one segment or to its limit, and does not wait for min_bytes.
     const { client, expect } = context;
     const topic = await mostlyRemote(context);
     await context.eachExample(

@@ -16,6 +16,8 @@ export default defineCase({
   axes: { firstOffset: [9, 10] },
 
   async run(context) {
+    // Leave a transaction open at offset 9 or 10, and write more segments of five records. Only the segments
+    // that end before it may be copied, until it is committed.
     const { expect, axis } = context;
     const firstOffset = Number(axis.firstOffset);
     const topic = await TieredTopic.create(context);

@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ListOffsets: 11, DeleteRecords: 0 },
 
   async run(context) {
+    // ListOffsets for the earliest pending upload must return the first offset that is not copied yet, or the
+    // log start offset if that is higher. Segments have five records.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
     const pending = offsetSpec.earliestPendingUpload;

@@ -60,6 +60,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
+    // Write 40 records in batches of several sizes, and move the first 31 to the remote tier. Every offset
+    // and several Fetch versions must give what a local log would, also when the rest has moved.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const ends = async (): Promise<unknown> => [

@@ -15,6 +15,8 @@ export default defineCase({
   apis: { Fetch: 11, DescribeLogDirs: 0 },
 
   async run(context) {
+    // The first 20 of 23 records are only remote. The follower must delete its local copies too, and still
+    // serve all records to a consumer.
     const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = await mostlyRemote(context, { replicas: [leader, follower] });

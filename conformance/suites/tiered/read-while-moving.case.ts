@@ -10,6 +10,8 @@ export default defineCase({
   needs: ['remote'],
 
   async run(context) {
+    // Three times, write ten records, and keep fetching the first and last of ten offsets while they move to
+    // the remote tier. No Fetch may get OFFSET_OUT_OF_RANGE.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     await topic.write(3);

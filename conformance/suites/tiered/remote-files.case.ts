@@ -18,6 +18,9 @@ export default defineCase({
   apis: { ListOffsets: 9, InitProducerId: 0 },
 
   async run(context) {
+    // The remote objects of two segments must equal their local files. Each row has the base offset, the end
+    // offset, which names the producer snapshot, and further objects: the second segment has an aborted
+    // transaction, and so a transaction index.
     const { client, cluster, expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
     const writer = await TxnWriter.open(context, topic.name, 'aborting');

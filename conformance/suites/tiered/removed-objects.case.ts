@@ -12,6 +12,8 @@ export default defineCase({
   apis: { DeleteRecords: 0, DeleteTopics: 0, ListOffsets: 9 },
 
   async run(context) {
+    // The remote segments begin at offsets 0, 5, 10 and 15. The objects of one must be removed when all its
+    // records are deleted and no sooner, and all objects when the topic is deleted.
     const { client, expect } = context;
     const topic = await mostlyRemote(context);
     await topic.untilCopied(19n);

@@ -9,8 +9,8 @@ import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
- * Asks at once and without a pause of its own, until the remote record is served. No answer before that may
- * move a consumer.
+ * Fetches and looks up a remote record right after a restart, until it is served. No response before that may
+ * send a consumer to another offset.
  */
 async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {
   const { client, expect } = context;
@@ -50,6 +50,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Two topics have their first 20 records only in the remote tier, and one starts at offset 7. After a
+    // clean restart and after a kill, both must have the same log start offset and records.
     const { client, cluster, expect, offers } = context;
     const whole = await mostlyRemote(context, { suffix: 'whole' });
     const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });

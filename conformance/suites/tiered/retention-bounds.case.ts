@@ -4,12 +4,13 @@ import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { Configs } from '../../testkit/tiered/tier.ts';
 import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
+/** Retention settings for a log of 23 records, five to a segment, and what they must delete. */
 interface Limit {
   readonly id: 'TIR-012' | 'TIR-013';
   readonly configs: (batchBytes: number) => Configs;
   /** Such a record is three hours old, the others ten minutes. */
   readonly isOld: (index: number) => boolean;
-  /** The range of the log start offset of 23 records. */
+  /** The lowest and the highest log start offset that is right. */
   readonly least: bigint;
   readonly most: bigint;
 }

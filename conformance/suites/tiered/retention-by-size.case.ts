@@ -3,8 +3,8 @@ import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
- * Bytes above those of 13 batches, and the range of the log start offset of 23: less than a segment more may
- * stay.
+ * retention.bytes is the size of 13 batches and `more` bytes. A log of 23 batches, five to a segment, must
+ * then start between `least` and `most`, because up to one segment above the limit may stay.
  */
 const limits = [
   { more: 0, least: 6n, most: 10n },

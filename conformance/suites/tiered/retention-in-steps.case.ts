@@ -4,18 +4,19 @@ import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
- * Lowers retention.bytes to each number of batches in turn. Less than a segment more than the last may stay.
+ * Lowers retention.bytes to the size of `firstLimit` batches, and then of `batches`. Expects that these stay,
+ * and at most four more, because a segment has five.
  */
 async function expectKept(
   context: CaseContext,
   topic: TieredTopic,
-  first: number,
+  firstLimit: number,
   batches: number,
 ): Promise<void> {
   const { expect } = context;
   const { length } = topic.written();
   const most = BigInt(length - batches);
-  for (const limit of [first, batches]) {
+  for (const limit of [firstLimit, batches]) {
     await topic.change({ 'retention.bytes': String(limit * topic.batchBytes) });
     await topic.untilLogStart(BigInt(length - limit - 4));
   }

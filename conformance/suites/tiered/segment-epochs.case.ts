@@ -23,6 +23,9 @@ export default defineCase({
   apis: { ...movingApis, ListOffsets: 9, DeleteRecords: 0 },
 
   async run(context) {
+    // Four leaders write in turn, five records to a segment. The metadata of each remote segment must have
+    // the epochs inside it, and its checkpoint object all epochs up to its end. The last leader must remove
+    // the segments that the others have copied.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 2);
     const topic = await TieredTopic.create(context, { replicas, tiering: 'keep-local' });

@@ -24,7 +24,10 @@ const described = [
   'segmentLeaderEpochs',
 ];
 
-/** The fields of its first record, and the states of all. */
+/**
+ * A remote segment: the `described` fields of its first metadata record, and the states of all its records.
+ * State 1 means that the copy has finished.
+ */
 type Segment = Readonly<Record<string, unknown>> & { readonly states: unknown[] };
 
 /** MurmurHash2 of the four big-endian bytes of a number. */
@@ -39,6 +42,10 @@ function murmur2(value: number): number {
   return hash ^ (hash >>> 15);
 }
 
+/**
+ * Returns the partition of the metadata topic for a data partition: the murmur2 hash of the Java hash code of
+ * its topic id and number.
+ */
 function metadataPartitionOf(topicId: string, partition: number, partitions: number): number {
   const id = Buffer.from(topicId.padEnd(22, 'A'), 'base64url');
   const folded = (at: number): number => id.readInt32BE(at) ^ id.readInt32BE(at + 4);

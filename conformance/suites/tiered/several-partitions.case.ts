@@ -14,6 +14,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
+    // One Fetch asks for three partitions: two at remote offsets (1 and 7), and one at a local offset (11). A
+    // single response must have records of all three.
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { partitions: 3 });
     const partitions = [topic, topic.partition(1), topic.partition(2)];

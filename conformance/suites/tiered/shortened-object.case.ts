@@ -8,7 +8,10 @@ import { allKeys, objectsWith } from './objects.ts';
 /** A correct broker may answer without records for ever, so a slow one gets only this long. */
 const patienceMs = 3_000;
 
-/** The Fetch may fail, wait, or be served from a cache. */
+/**
+ * Expects that a Fetch at a lost offset does not skip to later records. It may fail, wait, or be served from
+ * a cache.
+ */
 async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bigint): Promise<void> {
   const { client, expect } = context;
   const { errorCode, batches } = await client.within(
@@ -41,9 +44,12 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Cut off a remote object at record 12, and then another at record 7, and fetch the lost offsets. The
+    // broker must not continue with the next segment.
     const { remote } = context.cluster;
     const older = await allKeys(context);
     const topic = await mostlyRemote(context);
+    // The number of bytes in a batch before the label with which the value of its record begins.
     const beforeLabel = Buffer.from(topic.nextBatch()).indexOf(topic.labelOf(23));
 
     // In the middle of a batch, and between two batches if the object has Kafka's format.

@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Two topics have aborted transactions. `early` is copied before a restart, and `late` after it. In both,
+    // read_committed consumers and lookups by time must get the right remote records.
     const { client, cluster, expect } = context;
     const early = await TieredTopic.create(context, { suffix: 'early' });
     const ofEarly = await writeTransactions(context, early, 'early');

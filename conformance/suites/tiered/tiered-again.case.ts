@@ -14,6 +14,8 @@ export default defineCase({
   apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // Copy 20 records that stay local too, turn tiering off so that the copies are deleted, and turn it on
+    // again. The broker must copy them anew before it deletes the local segments.
     const { expect, offers, untestable } = context;
     if (!hasLocalRetention(context)) untestable('remoteTier.topicConfig has no local.retention.bytes');
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });

@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
+    // The first 20 of 23 records are only remote. Turning tiering off with deletion moves the log start
+    // offset to 20. Afterwards nothing is copied, and local retention no longer applies.
     const { expect, offers } = context;
     const topic = await mostlyRemote(context);
     await topic.untilLocalStart(20n);

@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The leader `last` has written 23 records and copied 20 when `behind` is elected with only 7. The new
+    // leader writes others at the same offsets. No Fetch or lookup by time may return the lost ones.
     const { client, cluster, expect } = context;
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = await afterUncleanElection(context);

@@ -6,7 +6,10 @@ import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export const quickUncleanElection = { 'unclean.leader.election.interval.ms': '1000' };
 
-/** The second broker leads with 7 records. The third is stopped; it has written 23, and copied 20. */
+/**
+ * Returns a topic after an unclean election. The second broker now leads with 7 records. The third was the
+ * leader and is stopped; it has written 23 records, and copied 20.
+ */
 export async function afterUncleanElection(context: CaseContext): Promise<TieredTopic> {
   const { client, cluster, untestable } = context;
   const [, behind, last] = cluster.nodes as [number, number, number];

@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Make the remote tier unavailable when offsets 0 to 4 are only there. Produce and local reads must go
+    // on, and a remote Fetch must fail. When the tier is back, the segments written meanwhile are copied.
     const { client, cluster, expect, untestable } = context;
     if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
     const topic = await TieredTopic.create(context);

@@ -18,20 +18,22 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // A producer leaves a transaction open, and a second one initializes the same transactional id. That must
+    // abort the transaction, release the record behind it, and fence the first producer.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
     // The timeout must not end the transaction while the case waits for its abort.
-    const before = (await openPatientProducer(context)) ?? (await openProducer(context));
-    await before.add(topic);
-    await before.write(topic, 'left open ');
+    const predecessor = (await openPatientProducer(context)) ?? (await openProducer(context));
+    await predecessor.add(topic);
+    await predecessor.write(topic, 'left open ');
     await client.store(topic, 0, batch([{ value: 'behind it', timestamp: await wallClock(client) }]));
 
-    const after = await newProducer(context);
-    const next = await settled(client, async () => await after.tryInit());
+    const successor = await newProducer(context);
+    const next = await settled(client, async () => await successor.tryInit());
     expect('TXN-004.1', next.errorCode, 'final error code of InitProducerId').isError('NONE').orStop();
-    expect('TXN-002.2', next.producerId, 'producer id', 'other').equals(before.producerId).orStop();
-    expect('TXN-002.2', next.producerEpoch, 'epoch').atLeast(before.producerEpoch + 1);
+    expect('TXN-002.2', next.producerId, 'producer id', 'other').equals(predecessor.producerId).orStop();
+    expect('TXN-002.2', next.producerEpoch, 'epoch').atLeast(predecessor.producerEpoch + 1);
     const { highWatermark, lastStableOffset } = await endsOf(context, topic);
     expect('TXN-004.2', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,
@@ -42,7 +44,7 @@ export default defineCase({
     })
       .equals(['behind it'])
       .orStop();
-    const { errorCode } = await before.tryWrite(topic, 'fenced ');
+    const { errorCode } = await predecessor.tryWrite(topic, 'fenced ');
     expect(
       'TXN-003.2',
       errorCode,
@@ -52,10 +54,10 @@ export default defineCase({
       highWatermark,
     );
 
-    after.take(next);
-    await after.add(topic);
-    await after.write(topic, 'after ');
-    await after.finish(true);
+    successor.take(next);
+    await successor.add(topic);
+    await successor.write(topic, 'after ');
+    await successor.finish(true);
     const values = await committedValues(client, topic, 2);
     expect('TXN-004.1', values, 'committed records', 'records').equals(['behind it', 'after 0']);
   },

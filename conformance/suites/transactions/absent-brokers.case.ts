@@ -28,6 +28,10 @@ const patience = { timeoutMs: 10_000 };
 /** Time for the coordinator to offer the marker. */
 const offerMs = 500;
 
+/**
+ * Commits while a stopped follower keeps the partition below min.insync.replicas, so that the marker cannot
+ * be written. The commit must complete when the follower is back.
+ */
 async function commitWithoutFollower(
   context: CaseContext,
   producer: TransactionalProducer,
@@ -65,7 +69,7 @@ async function commitWithoutFollower(
     .orStop();
 }
 
-/** A group and its coordinator, if possible another broker than this one. */
+/** Returns a group and its coordinator, which is another broker than `node` if possible. */
 async function groupBeside(context: CaseContext, node: number): Promise<readonly [string, number]> {
   for (let attempt = 0; ; attempt++) {
     const { id } = await findGroup(context, `group-${attempt}`);
@@ -74,6 +78,10 @@ async function groupBeside(context: CaseContext, node: number): Promise<readonly
   }
 }
 
+/**
+ * Kills the transaction coordinator, so that no broker can verify a transactional write. Produce and
+ * TxnOffsetCommit must get no fatal error, and the transaction must commit when the coordinator is back.
+ */
 async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   const { client, cluster, expect, topicName } = context;
   const producer = (await newProducer(context, { name: 'writer', timeoutMs })).followCoordinator();

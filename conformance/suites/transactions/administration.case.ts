@@ -60,13 +60,13 @@ export default defineCase({
     );
 
     const ids = [idle.transactionalId, transactionalId, unknown.transactionalId];
-    const [first, second] = ids;
+    const [idleId, busyId] = ids;
     await context.eachExample(
       [
-        ['without filters', {}, [first, second]],
-        ['with state Ongoing', { stateFilters: ['Ongoing'] }, [second]],
-        ['with state Empty', { stateFilters: ['Empty'] }, [first]],
-        ['with the producer id of the open one', { producerIdFilters: [producerId] }, [second]],
+        ['without filters', {}, [idleId, busyId]],
+        ['with state Ongoing', { stateFilters: ['Ongoing'] }, [busyId]],
+        ['with state Empty', { stateFilters: ['Empty'] }, [idleId]],
+        ['with the producer id of the open one', { producerIdFilters: [producerId] }, [busyId]],
       ] as const,
       async ([what, filters, wanted]) => {
         expect('TXN-017.2', await listed(context, ids, filters), `listed ids ${what}`).equals(wanted);

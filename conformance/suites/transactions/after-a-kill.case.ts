@@ -42,6 +42,8 @@ export default defineCase({
   minEvidence: { restarts: 3 },
 
   async run(context) {
+    // Kill the coordinator right after a commit, right after an abort, and during an open transaction that is
+    // committed afterwards. All four partitions must then have exactly the committed records.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     const producer = (await openProducer(context, { timeoutMs })).followCoordinator();
@@ -49,8 +51,8 @@ export default defineCase({
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
     await client.createTopic(topic, { partitions: partitions.length, replicas: [leader] });
-    // The checks can always fail, but they meet the requirement only after a kill between EndTxn and its
-    // markers.
+    // A failed check always counts. A passed one proves something only if a kill has come between EndTxn and
+    // its markers.
     let isVacuous = true;
     const crash = async (end?: () => Promise<unknown>): Promise<void> => {
       const node = await client.coordinatorOf('transaction', producer.transactionalId);

@@ -29,6 +29,8 @@ export default defineCase({
   axes: { goesOnWith: ['EndTxn', 'InitProducerId'] },
 
   async run(context) {
+    // Under transaction version 2, let a transaction time out. Its commit is refused, but an abort or
+    // InitProducerId gives the producer its next epoch, with which it can write again.
     const { client, axis, expect, topicName, untestable } = context;
     await requireRaisedEpochs(context);
     const topic = topicName();

@@ -12,6 +12,9 @@ export default defineCase({
   axes: { version: { api: 'AddPartitionsToTxn', to: 3 } },
 
   async run(context) {
+    // One missing partition (error code 3) makes AddPartitionsToTxn add none: the existing one gets 55,
+    // OPERATION_NOT_ATTEMPTED. Then send requests whose producer id does not belong to their transactional
+    // id.
     const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
     const [topic, missing] = [topicName(), topicName('missing')];

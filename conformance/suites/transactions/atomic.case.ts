@@ -11,6 +11,9 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // Commit, abort and commit a transaction over three partitions. A repeated EndTxn succeeds, at first
+    // perhaps after CONCURRENT_TRANSACTIONS (51), and the opposite result is refused. Each partition must
+    // have the same committed records and markers: type 1 is a commit, and 0 an abort.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: partitions.length, mayHaveMore: true });

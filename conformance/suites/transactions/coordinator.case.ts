@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { ids: 6 },
 
   async run({ client, cluster, expect, evidence, topicName }) {
+    // The coordinator of an id must be the leader of its partition of __transaction_state. Another broker
+    // refuses each request for that id with error code 16, NOT_COORDINATOR.
     const topic = topicName();
     await client.createTopic(topic);
     for (let i = 0; i < 6; i++) {

@@ -11,6 +11,8 @@ export default defineCase({
   axes: { committed: [true, false] },
 
   async run(context) {
+    // Write to two topics in a transaction, and delete one. The transaction must still end, and the next one
+    // must work.
     const { client, expect, axis, topicName } = context;
     const committed = axis.committed === true;
     const [kept, deleted] = [topicName('kept'), topicName('deleted')];

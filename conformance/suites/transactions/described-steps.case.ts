@@ -17,6 +17,8 @@ export default defineCase({
   apis: { ...transactionApis, DescribeTransactions: 0 },
 
   async run(context) {
+    // Check DescribeTransactions after each step of a committed and an aborted transaction. The start time is
+    // set by the first partition of each, and stays until the next transaction.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 3 });

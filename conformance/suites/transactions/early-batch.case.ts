@@ -9,6 +9,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // Sequence 0 is refused, because its partition is not in the transaction yet. When it is added, later
+    // sequences must be refused until 0 is sent again, or that batch would be lost.
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -18,6 +18,8 @@ export default defineCase({
   minEvidence: { fenced: 4 },
 
   async run(context) {
+    // Initialize one transactional id three times: the producer id stays, and the epoch rises. Every request
+    // with the first epoch must then be refused.
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();

@@ -19,6 +19,8 @@ export default defineCase({
   },
 
   async run(context) {
+    // With an expiration of two seconds, an unused transactional id is forgotten, but no sooner. An id with
+    // an open transaction stays until that has ended.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

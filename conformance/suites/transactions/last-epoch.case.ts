@@ -12,7 +12,7 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const internal = '__transaction_state';
 const lastEpoch = 32_766;
-/** Behind version and producer id. */
+/** The position of the epoch in the value of a record, after the version and the producer id. */
 const epochAt = 2 + 8;
 
 /**
@@ -46,6 +46,10 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Give five transactional ids the last epoch or the one before, and restart their coordinators to load
+    // that. Each then needs a new epoch in another way: a new producer, a recovery with its own epoch, an
+    // abandoned transaction, a timeout, and EndTxn v5. When the epochs are used up, the id gets a new
+    // producer id.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

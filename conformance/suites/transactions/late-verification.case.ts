@@ -25,6 +25,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A leader asks the coordinator whether a batch belongs to a transaction, and a cut link holds back the
+    // response. The next coordinator aborts the transaction. When the response arrives, the batch must not be
+    // appended: the log keeps its one record and two markers.
     const { client, cluster, expect, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const producer = await openProducer(context, { timeoutMs: 600_000 });

@@ -65,6 +65,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Commit a transaction while its partition has no leader. The coordinator must write the marker when the
+    // leader is back.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     const producer = await openProducer(context);

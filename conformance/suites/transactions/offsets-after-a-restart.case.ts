@@ -22,6 +22,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Offset 1 is committed, and offset 7 is in an open transaction when both coordinators restart. The
+    // commit afterwards must make 7 the offset of the group.
     const { client, cluster, expect, topicName, untestable } = context;
     const topic = topicName();
     const groupId = topicName('group');

@@ -8,6 +8,7 @@ import { classic, type TransactionalProducer } from '../../testkit/producers/tra
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
+/** How `offsets` shows UNSTABLE_OFFSET_COMMIT, the error for an offset in an open transaction. */
 const unstable = 'error 88';
 
 export default defineCase({
@@ -17,6 +18,9 @@ export default defineCase({
   apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis, FindCoordinator: 1 },
 
   async run(context) {
+    // Four partitions have the committed offset 1. One producer sends offsets for partitions 0 and 3 and
+    // commits, another sends one for partition 1 and aborts. The first also sends too much metadata (error
+    // code 12) and a missing partition (3), which must not affect its other offsets.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });

@@ -23,6 +23,8 @@ export default defineCase({
   minEvidence: { pending: 2 },
 
   async run(context) {
+    // An offset in a transaction takes effect only with its commit: 9 is aborted, so 5 stays, and 12 is
+    // committed. In a group with members, a wrong member id or generation is refused, but naming none is not.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

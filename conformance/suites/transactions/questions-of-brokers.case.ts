@@ -13,6 +13,8 @@ export default defineCase({
   apis: { ...transactionApis, AddPartitionsToTxn: 4, DescribeTransactions: 0 },
 
   async run(context) {
+    // Send AddPartitionsToTxn as a broker does, for two transactions and two partitions at once. `asking` has
+    // added only partition 0 and uses verify_only, which must add nothing. `adding` must get both.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });

@@ -25,6 +25,9 @@ export default defineCase({
   minEvidence: { ended: 3 },
 
   async run(context) {
+    // Under transaction version 2, Produce adds its partition itself, and each EndTxn raises the epoch. A
+    // retry of EndTxn gets the same response, once CONCURRENT_TRANSACTIONS (51) has passed. A Produce with
+    // the ended epoch is refused.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });

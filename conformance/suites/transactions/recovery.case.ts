@@ -9,6 +9,9 @@ export default defineCase({
   axes: { version: { api: 'InitProducerId', from: 3, to: 5 } },
 
   async run(context) {
+    // A producer sends InitProducerId with its own id and epoch, and gets the next epoch. A retry gets the
+    // same response, and older epochs are fenced. A transactional id that the coordinator does not know
+    // starts anew. Error code 51 is CONCURRENT_TRANSACTIONS.
     const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
     const producer = await openProducer(context);

@@ -104,6 +104,8 @@ export default defineCase({
   axes: { successor: ['idle', 'busy'] },
 
   async run(context) {
+    // Send each request with a wrong epoch or producer id, while the current producer is idle or in a
+    // transaction. DescribeTransactions must show no change, and that producer must still be able to commit.
     const { client, expect, axis } = context;
     const { topic, producer } = await expectRefusals(context, successor);
     if (axis.successor === 'idle') await begin(producer, topic);

@@ -29,6 +29,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as the leader of a partition in a committed transaction, and answers WriteTxnMarkers with
+    // each of the errors above. The coordinator must send the marker again every time.
     const { client, expect, topicName } = context;
     const producer = await openProducer(context);
     const listener = await client.listen();

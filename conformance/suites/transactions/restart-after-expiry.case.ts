@@ -24,6 +24,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Let one transactional id expire, which writes a tombstone to the only partition of the transaction log.
+    // Another transaction adds a topic after that, and must still commit it after a kill of the coordinator.
     const { client, cluster, expect, topicName } = context;
     const [first, second] = [topicName('first'), topicName('second')];
     for (const topic of [first, second]) await client.createTopic(topic);

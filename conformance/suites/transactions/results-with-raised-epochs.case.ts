@@ -14,7 +14,7 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
 
-/** Sends EndTxn until the coordinator has completed the preceding transaction. */
+/** Repeats EndTxn while it gets CONCURRENT_TRANSACTIONS (51), until the preceding transaction is complete. */
 const end = async (client: Client, producer: TransactionalProducer, result: boolean): Promise<Initialized> =>
   await client.eventually(
     async () => await producer.tryEnd(result, endVersion),
@@ -32,6 +32,7 @@ async function complete(
   return producer.claiming(ended);
 }
 
+/** Expects that TxnOffsetCommit v5 adds its group to the transaction without AddOffsetsToTxn. */
 async function expectGroupAdded(context: CaseContext, committed: boolean): Promise<void> {
   const { client, expect, topicName } = context;
   const topic = topicName('consumed');
@@ -75,6 +76,7 @@ async function endTransaction(
   return { former, next, read: async () => await describeTransaction(client, former.transactionalId) };
 }
 
+/** Expects that no EndTxn can change the result of an ended transaction, or commit one that has not begun. */
 async function expectResultKept(context: CaseContext, committed: boolean): Promise<void> {
   const { client } = context;
   await expectRefusals(context, async (named) => {
@@ -98,6 +100,7 @@ async function expectResultKept(context: CaseContext, committed: boolean): Promi
   });
 }
 
+/** Expects that a late retry of EndTxn is fenced, and does not end the next transaction. */
 async function expectNextTransactionKept(context: CaseContext, committed: boolean): Promise<void> {
   const { client, expect } = context;
   const { next, topic } = await expectRefusals(context, async (named) => {

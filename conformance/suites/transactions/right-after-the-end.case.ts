@@ -38,6 +38,8 @@ export default defineCase({
   axes: { next: ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'InitProducerId'] },
 
   async run(context) {
+    // Send a commit and the first request of the next transaction together, and abort that one. The second
+    // request may have to be retried, but the markers of the two transactions must not be mixed up.
     const { client, expect, axis, topicName } = context;
     const api = String(axis.next);
     const topic = topicName();

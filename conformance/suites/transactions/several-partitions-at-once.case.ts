@@ -13,6 +13,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // One Produce has batches for three partitions, of which the middle one is not in the transaction. Only
+    // that one is refused.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 3 });

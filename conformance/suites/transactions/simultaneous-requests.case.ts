@@ -22,6 +22,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // Send requests for one transactional id on several connections at once. Each InitProducerId gets its own
+    // epoch, no added partition is lost, and of a commit and an abort at most one succeeds.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: partitions.length, mayHaveMore: true });

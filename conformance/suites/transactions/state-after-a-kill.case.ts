@@ -27,6 +27,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Prepare transactional ids in the four states of `names`, and one with a short timeout, and kill their
+    // coordinators. Each must be described and must behave as before, and the short one must still time out.
     const { client, cluster, expect, topicName } = context;
     const [one, other, groupId] = [topicName('one'), topicName('other'), topicName('group')];
     for (const topic of [one, other]) await client.createTopic(topic, { partitions: 2 });

@@ -3,7 +3,7 @@ import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/i
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const internal = '__transaction_state';
-/** Behind version, producer id, epoch and timeout. */
+/** The position of the state in the value of a record, after the version, producer id, epoch and timeout. */
 const stateAt = 2 + 8 + 2 + 4;
 
 export default defineCase({
@@ -36,6 +36,7 @@ export default defineCase({
       return all.filter((state, at) => state !== 0 || all[at - 1] !== 0);
     };
     const states = await client.eventually(look, (found) => found.length >= 7);
+    // Empty; Ongoing, PrepareCommit, CompleteCommit; Ongoing, PrepareAbort, CompleteAbort.
     const wanted = [0, 1, 2, 4, 1, 3, 5];
     expect('TXN-018', states, 'states in the records of the transactional id').equals(wanted);
   },

@@ -43,6 +43,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // During an open transaction, InitProducerId with a timeout of 0, −1 or above the maximum is refused, and
+    // must not abort it. The maximum itself and 1 ms are valid.
     const { client, expect, noteGap } = context;
     const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));
     const hasLimit = limitMs > 0 && limitMs < 2 ** 31 - 1;

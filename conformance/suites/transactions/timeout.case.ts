@@ -18,6 +18,8 @@ export default defineCase({
   optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
 
   async run(context) {
+    // `slow` leaves a transaction open until it times out. The coordinator must abort it, which releases the
+    // record of `other` behind it, and fence `slow`. `patient` has a longer timeout, and can still commit.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

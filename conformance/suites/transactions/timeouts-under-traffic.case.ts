@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { openTransactions: expiring / 2 },
 
   async run(context) {
+    // Let 24 transactions time out in quick succession, while four other producers keep the coordinator busy.
+    // The last stable offset must get past all of them.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     const busyTopic = topicName('busy');

@@ -35,6 +35,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Stop the follower of the transaction log, so that the coordinator cannot store a change. Each request
+    // must get COORDINATOR_NOT_AVAILABLE and change nothing. When the follower is back, every transaction
+    // must be able to go on.
     const { client, cluster, expect, topicName } = context;
     const begin = async (name: string): Promise<TransactionalProducer> =>
       await openProducer(context, { name, timeoutMs: 600_000 });
@@ -105,7 +108,7 @@ export default defineCase({
       'an id with an open transaction': replaced,
     });
     await context.eachExample(starting, async ([what, producer]) => {
-      // A broker may still have to get producer ids.
+      // A broker that still has to get producer ids answers COORDINATOR_LOAD_IN_PROGRESS (14).
       const { errorCode } = await client.eventually(
         async () => await producer.tryInit(),
         (answer) => answer.errorCode !== 14,

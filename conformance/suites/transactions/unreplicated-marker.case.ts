@@ -102,6 +102,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The case acts as a follower that confirms the record of a committed transaction, but not its marker.
+    // Until it does, the transaction stays in PrepareCommit, the last stable offset does not move, and the
+    // producer cannot begin another one.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     await findCoordinator(client, topicName('producer'));

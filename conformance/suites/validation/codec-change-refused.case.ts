@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { refused: 4 },
 
   async run(context) {
+    // The topic makes the broker re-encode each batch as gzip. A timestamp below −1, or a producer id without
+    // an epoch, cannot be written again, and Apache Kafka answers UNKNOWN_SERVER_ERROR.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     const configs = { 'compression.type': 'gzip', 'message.timestamp.type': String(axis.type) };

@@ -10,6 +10,8 @@ export default defineCase({
   axes: { codec: ['none', 'gzip', 'lz4'], claimed: ['too low', 'too high', 'none'] },
 
   async run({ client, expect, axis, topicName }) {
+    // Produce a batch whose header states a wrong max timestamp. The broker must accept it, and store the
+    // largest timestamp of its records there.
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);

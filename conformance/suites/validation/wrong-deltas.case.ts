@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { records: 3 },
 
   async run({ client, expect, axis, evidence, topicName }) {
+    // Produce a compressed batch with wrong offset deltas between two valid ones. The broker may refuse or
+    // renumber it, but the offsets in the log must be consecutive.
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);
