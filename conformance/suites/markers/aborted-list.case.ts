@@ -49,7 +49,8 @@ const named = ({ producerId, first }: Written): string => `${producerId}@${first
 const largeValueBytes = 100_000;
 
 /**
- * Its marker is in another segment than its first record, even if the broker has raised the size of segments.
+ * Aborts a transaction that is larger than a segment, and expects it in the list at its first record. Its
+ * marker is in a later segment even if the broker does not allow small segments.
  */
 async function expectLongTransactionListed(context: CaseContext, version: number): Promise<void> {
   const topic = context.topicName('large');
@@ -74,6 +75,9 @@ export default defineCase({
   minEvidence: { listed: 8, reads: 8, aborted: 5 },
 
   async run(context) {
+    // Write overlapping transactions, and fetch with read_committed from every third offset. Each response
+    // must list the aborted transactions whose records it contains, and none that was committed or ended
+    // earlier.
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await createInSeveralSegments(context, topic, 1_200);
@@ -102,8 +106,8 @@ export default defineCase({
         data.some(
           (one) => one.producerId === producerId && one.baseOffset >= first && one.baseOffset < marker,
         );
-      const due = written.filter((one) => one.aborted && isInData(one)).map(named);
-      const missing = due.filter((one) => !read.aborted.includes(one));
+      const required = written.filter((one) => one.aborted && isInData(one)).map(named);
+      const missing = required.filter((one) => !read.aborted.includes(one));
       expect(
         'MARK-007',
         missing,
@@ -122,7 +126,7 @@ export default defineCase({
       const leftOut = written.filter(
         (one) => one.aborted && one.marker > from && one.first <= to && !read.aborted.includes(named(one)),
       );
-      evidence('listed', due.length + leftOut.length);
+      evidence('listed', required.length + leftOut.length);
       evidence('reads');
     });
     const behind = await readCommitted(context, topic, end, { version });

@@ -23,6 +23,8 @@ export default defineCase({
   apis: { ...transactionApis, ...electingApis },
 
   async run(context) {
+    // Abort two transactions while a follower is stopped. After it has caught up and become the leader, it
+    // must list each of them in a read_committed Fetch, as the first leader does.
     const { client, cluster, expect, topicName } = context;
     await requireListedReplicas(context);
     const topic = topicName();

@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { deleted: 1 },
 
   async run(context) {
+    // Open a transaction with a batch of two records, and delete the first record. The last stable offset
+    // must move up to the new log start offset, although that lies inside the batch.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -13,6 +13,9 @@ export default defineCase({
   minEvidence: { deleted: 2 },
 
   async run(context) {
+    // Delete the first records of an open transaction, in two steps. The last stable offset follows the log
+    // start offset. After the abort, Fetch lists the transaction with its original first offset, or leaves
+    // out its records.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -30,6 +30,9 @@ export default defineCase({
   minEvidence: { producers: 4, refused: 3 },
 
   async run(context) {
+    // Write as four producers: one with an open transaction, one that has committed, one that was fenced, and
+    // one without transactions. DescribeProducers must report the state that their stored batches imply.
+    // Unknown partitions and topics each get their own error.
     const { client, expect, evidence, topicName } = context;
     const [topic, nowhere] = [topicName(), topicName('nowhere')];
     const unused = (await createWithOneLeader(context, topic, 2)).others[0]!;
@@ -48,7 +51,7 @@ export default defineCase({
     await fenced.add(1);
     await TxnWriter.open(context, topic, 'fenced'); // Aborts the transaction with a higher epoch.
     const stored = await client.fetchAll(topic, 0);
-    const row = (producerId: bigint, lastSequence: number, currentTxnStartOffset = -1n) => {
+    const expectedState = (producerId: bigint, lastSequence: number, currentTxnStartOffset = -1n) => {
       const own = stored.filter((one) => one.producerId === producerId);
       const marker = own.findLast(({ control }) => control)?.records[0];
       return {
@@ -61,9 +64,12 @@ export default defineCase({
       };
     };
     const plain = stored[0]?.producerId ?? -1n;
-    const rowsById = [row(open.id, 3, first), row(ended.id, 0), row(plain, 2), row(fenced.id, -1)].sort(
-      (one, other) => Number(one.producerId - other.producerId),
-    );
+    const rowsById = [
+      expectedState(open.id, 3, first),
+      expectedState(ended.id, 0),
+      expectedState(plain, 2),
+      expectedState(fenced.id, -1),
+    ].sort((one, other) => Number(one.producerId - other.producerId));
 
     const leader = await client.connect(await client.leaderOf(topic));
     const described = await describe(leader, [[topic, [0, unused]]]);

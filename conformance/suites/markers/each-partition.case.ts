@@ -13,6 +13,8 @@ export default defineCase({
   minEvidence: { written: 4, unknown: 3 },
 
   async run(context) {
+    // Send one WriteTxnMarkers request that mixes existing and unknown partitions. Each existing partition
+    // gets its marker, and each unknown one UNKNOWN_TOPIC_OR_PARTITION (3).
     const { client, expect, axis, evidence, topicName } = context;
     const [topic, other, nowhere] = [topicName(), topicName('other'), topicName('nowhere')];
     const version = Number(axis.version);
@@ -81,6 +83,7 @@ export default defineCase({
       'response to a request without markers',
     ).equals({});
 
+    // A marker with a negative producer id or epoch gets UNKNOWN_SERVER_ERROR (-1), and is not appended.
     const before = await endOffset(client, topic);
     await context.eachExample([{ producerId: -1n }, { producerEpoch: -1 }], async (wrong) => {
       const answered = await invalidRequest(

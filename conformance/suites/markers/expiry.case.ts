@@ -18,6 +18,8 @@ export default defineCase({
   minEvidence: { forgotten: 1 },
 
   async run(context) {
+    // Let producer state expire after two seconds. A producer without a transaction is forgotten, but one
+    // with an open transaction keeps its sequence and can still commit.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -25,7 +27,8 @@ export default defineCase({
     const plain = await TxnWriter.open(context, topic, 'plain');
     await plain.send(0, { transactional: false });
     const first = await open.add(1);
-    // When the other producer has expired, this one has been checked too and was kept.
+    // A broker accepts a gap in the sequence only from a producer that it has forgotten. Once `plain` has
+    // expired, the broker has checked `open` too.
     await client.sleep(500);
     const gap = await client.within(
       60_000,

@@ -18,7 +18,7 @@ async function fencedProducer(context: CaseContext) {
 
   // Without the transactional bit the leader cannot ask the coordinator, and knows the epoch only from the
   // marker.
-  const ofOldEpoch = [true, false].map(
+  const batchesOfOldEpoch = [true, false].map(
     (transactional): Refusal => ({
       id: 'MARK-011',
       what: `a ${transactional ? 'transactional' : 'plain'} batch of the old epoch`,
@@ -35,7 +35,7 @@ async function fencedProducer(context: CaseContext) {
       return (await next.send(2)).errorCode;
     },
   };
-  return { next, refusals: [...ofOldEpoch, gap], read: async () => await endOffset(client, topic) };
+  return { next, refusals: [...batchesOfOldEpoch, gap], read: async () => await endOffset(client, topic) };
 }
 
 export default defineCase({
@@ -45,6 +45,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // A second producer with the same transactional id fences the first. The leader must refuse batches of
+    // the old epoch, and accept the new epoch only from sequence 0.
     const { next } = await expectRefusals(context, fencedProducer);
     await next.begin();
     context.expect('MARK-011', (await next.send(0)).errorCode, 'error code with sequence 0').isError('NONE');

@@ -13,6 +13,9 @@ export default defineCase({
   minEvidence: { fenced: 5, accepted: 5 },
 
   async run(context) {
+    // The case acts as the coordinator, and sends markers with old and new epochs. An old coordinator epoch
+    // gets TRANSACTION_COORDINATOR_FENCED (52), and an old producer epoch INVALID_PRODUCER_EPOCH (47).
+    // `txn.epoch(n)` is the producer's first epoch plus n.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -71,12 +74,12 @@ function markersOf(context: CaseContext, topic: string, txn: Txn) {
   return async (
     id: 'MARK-009' | 'MARK-010' | 'MARK-011' | 'MARK-015',
     what: string,
-    said: Ended,
+    fields: Ended,
     code: number,
   ): Promise<void> => {
     const send = async (): Promise<void> => {
       const before = await endOffset(client, topic);
-      const answered = await txn.end(true, { ...said, version: Number(axis.version) });
+      const answered = await txn.end(true, { ...fields, version: Number(axis.version) });
       expect(id, answered, `error code for ${what}`, 'error').equals(code);
       const grown = (await endOffset(client, topic)) - before;
       expect(id, grown, `growth of the log after ${what}`, 'records').equals(code === 0 ? 1n : 0n);

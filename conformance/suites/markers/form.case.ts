@@ -36,6 +36,8 @@ export default defineCase({
   axes: { committed: [true, false], compression: ['producer', 'gzip'] },
 
   async run(context) {
+    // End a transaction of three records. Exactly one control batch must follow them: uncompressed, with the
+    // producer's id and epoch, and with one record whose key says COMMIT or ABORT.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'compression.type': String(axis.compression) } });

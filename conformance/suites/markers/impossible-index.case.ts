@@ -17,6 +17,8 @@ export default defineCase({
   minEvidence: { damaged: 1 },
 
   async run(context) {
+    // Abort five transactions, stop the broker, and replace its transaction index by one entry with an
+    // impossible marker offset. The broker must rebuild the index from the log when it starts.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -32,6 +34,7 @@ export default defineCase({
     await cluster.restart(cluster.nodes[0]!, 'clean', async (disk) => {
       const bytes = await disk.read(`${topic}-0/${name}`);
       const wrong = bytes.slice(0, abortedEntryBytes);
+      // The offset of the marker follows the version (2 bytes), the producer id (8) and the first offset (8).
       new DataView(wrong.buffer).setBigInt64(18, -7n);
       expect('MARK-020', abortedEntry(wrong).lastOffset, 'the offset without a marker').equals(-7n);
       await disk.write(`${topic}-0/${name}`, wrong);

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { ended: 2 },
 
   async run(context) {
+    // Under transaction version 2 a marker normally needs a higher epoch than the records that it ends. With
+    // records of the highest epoch, a marker of the same epoch must end the transaction.
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

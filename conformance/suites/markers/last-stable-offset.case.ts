@@ -60,6 +60,9 @@ export default defineCase({
   minEvidence: { looks: 7 },
 
   async run(context) {
+    // Open three overlapping transactions, and end them in another order. After each step the last stable
+    // offset must be the first offset of the earliest open transaction, or the log end offset if none is
+    // open.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { lookups: 8 },
 
   async run(context) {
+    // Store two plain records, and then two in an open transaction. At isolation level 1 (read_committed),
+    // ListOffsets must not find the transaction's records until it commits; at level 0 it finds them.
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     const version = Number(axis.version);

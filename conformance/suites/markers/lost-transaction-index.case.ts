@@ -24,6 +24,7 @@ export default defineCase({
   apis: markersApi,
   config: {
     ...verificationOff,
+    // The recovery point is not checkpointed during the case, so the broker recovers every segment.
     'log.flush.offset.checkpoint.interval.ms': '3600000',
     'log.initial.task.delay.ms': '3600000',
   },
@@ -32,6 +33,9 @@ export default defineCase({
   minEvidence: { aborted: 4, reads: 10, damaged: 1 },
 
   async run(context) {
+    // Write aborted transactions over several segments and leave one open. Kill the broker, and remove its
+    // transaction indexes or fill them with zeros. After the recovery a read_committed Fetch from each offset
+    // must return what it did before, and the open transaction can still be ended.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 900);

@@ -11,6 +11,8 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
+    // While its transaction is open, a producer sends batches without the transactional bit. They get
+    // INVALID_TXN_STATE. Such a batch is accepted from another producer, and from this one after the marker.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -18,12 +20,12 @@ export default defineCase({
     const other = await TxnWriter.open(context, topic, 'other');
     await txn.add(2);
     const end = await endOffset(client, topic);
-    await context.eachExample([{}, { epoch: txn.epoch + 1 }], async (said) => {
-      const sequence = said.epoch === undefined ? 2 : 0;
+    await context.eachExample([{}, { epoch: txn.epoch + 1 }], async (options) => {
+      const sequence = options.epoch === undefined ? 2 : 0;
       const { errorCode } = await invalidRequest(
         'IDM-013',
         'Produce',
-        txn.send(sequence, { ...said, transactional: false }),
+        txn.send(sequence, { ...options, transactional: false }),
       );
       expect('IDM-013', errorCode, 'error code of a plain batch inside').isError('INVALID_TXN_STATE');
     });

@@ -8,6 +8,7 @@ import { records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 
+/** A stored batch of an idempotent producer, which the case sends again after the restart. */
 interface Retried {
   readonly topic: string;
   readonly bytes: Uint8Array;
@@ -25,6 +26,9 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Give each of two topics an idempotent batch, an aborted transaction and two open ones, and restart
+    // their leaders. Each topic must keep its own last stable offset and committed records, and recognise the
+    // retry of its batch.
     const { client, cluster, expect, axis, topicName } = context;
     const topics = [topicName('first'), topicName('second')];
     for (const topic of topics) await client.createTopic(topic);

@@ -7,6 +7,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { abortedIn, linesOf, readViews, withinRange } from './views.ts';
 
+/** The producer's state from DescribeProducers, if the broker has that API and lists the producer. */
 async function described(
   client: Client,
   topic: string,
@@ -53,6 +54,9 @@ export default defineCase({
   minEvidence: { aborted: 4, reads: 10 },
 
   async run(context) {
+    // Write aborted transactions over several segments, leave one transaction open, and restart the leader. A
+    // read_committed Fetch from each offset must return what it did before. The open transaction must still
+    // hold back the last stable offset, until it is aborted.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSeveralSegments(context, topic, 900);
@@ -101,7 +105,7 @@ export default defineCase({
     evidence('reads', after.length);
     if (!isStillHeld) return await expectSameAfterNextRestart(context, topic);
 
-    // MARK-021 demands that the producers are listed.
+    // A producer that DescribeProducers omits is no failure here, because MARK-021 covers that.
     const [known, aborterAfter] = [await described(client, topic, open), await described(client, topic, b)];
     if (known)
       expect('MARK-019.2', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);

@@ -15,6 +15,8 @@ export default defineCase({
   axes: { committed: [true, false] },
 
   async run(context) {
+    // A read_committed Fetch waits for 100,000 bytes. A transaction of three small records ends, which is too
+    // little, so the Fetch must keep waiting.
     const { client, expect, axis, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { entries: 4 },
 
   async run(context) {
+    // Bring four producers into different states, stop the broker cleanly, and read its producer snapshot.
+    // `marked` has written only a marker. The comments beside the writes give their offsets.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -48,6 +50,10 @@ export default defineCase({
       open: one.firstOffsetOfTransaction,
     }));
     shown.sort((one, other) => Number(one.producerId - other.producerId));
+    /**
+     * An expected entry. `last` is the last sequence and offset, and `first` the first offset of the open
+     * transaction.
+     */
     const entry = (
       txn: Txn,
       epoch: number,

@@ -36,6 +36,9 @@ export default defineCase({
   minEvidence: { entries: 4, segments: 2 },
 
   async run(context) {
+    // Interleave the transactions of three producers over several segments, and read the .txnindex files.
+    // Each aborted transaction must have one entry, in the segment of its marker. Commits, and markers that
+    // end no transaction, have none.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 900);
@@ -44,23 +47,27 @@ export default defineCase({
       await Txn.init(context, topic),
       await Txn.init(context, topic),
     ];
-    const due: AbortedEntry[] = [];
+    const expectedEntries: AbortedEntry[] = [];
+    /**
+     * Aborts, and notes the expected entry. `stable` is the first offset of the earliest transaction that
+     * stays open.
+     */
     const abort = async (txn: Txn, firstOffset: bigint, stable?: bigint): Promise<void> => {
       const lastOffset = await endOffset(client, topic);
       expect('MARK-016', await txn.end(false), 'error code of a marker').isError('NONE');
       const lastStableOffset = stable ?? lastOffset + 1n;
-      due.push({ version: 0, producerId: txn.id, firstOffset, lastOffset, lastStableOffset });
+      expectedEntries.push({ version: 0, producerId: txn.id, firstOffset, lastOffset, lastStableOffset });
     };
     await c.add(1);
     await c.end(true);
     await c.end(false);
     for (let round = 0; round < 4; round++) {
-      const first = await a.add(1, { valueBytes: 200 });
-      const second = await b.add(1, { valueBytes: 200 });
-      const third = await c.add(1, { valueBytes: 200 });
+      const firstOfA = await a.add(1, { valueBytes: 200 });
+      const firstOfB = await b.add(1, { valueBytes: 200 });
+      const firstOfC = await c.add(1, { valueBytes: 200 });
       await a.add(1, { valueBytes: 200 });
-      await abort(b, second, first);
-      await abort(a, first, third);
+      await abort(b, firstOfB, firstOfA);
+      await abort(a, firstOfA, firstOfC);
       await c.end(true);
       const last = await b.add(1, { valueBytes: 200 });
       await abort(b, last);
@@ -72,7 +79,7 @@ export default defineCase({
       if (entries.length > 0) evidence('segments');
     }
     const entries = found.flatMap((one) => one.entries);
-    expect('MARK-016', entries, 'entries of all transaction indexes').equals(due);
+    expect('MARK-016', entries, 'entries of all transaction indexes').equals(expectedEntries);
     evidence('entries', entries.length);
   },
 });

@@ -12,15 +12,18 @@ export default defineCase({
   minEvidence: { late: 2, accepted: 4 },
 
   async run(context) {
+    // Under transaction version 2 the coordinator raises the producer epoch with each marker. So a marker
+    // with the epoch of the open transaction is late, and gets INVALID_PRODUCER_EPOCH (47). With a higher
+    // epoch, or with no open transaction, it is accepted.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const txn = await Txn.init(context, topic);
-    const second = { version: 2, transactionVersion: 2 };
-    const end = async (what: string, said: object, code: number): Promise<void> => {
+    const versionTwo = { version: 2, transactionVersion: 2 };
+    const end = async (what: string, fields: object, code: number): Promise<void> => {
       expect(
         'MARK-013',
-        await txn.end(true, { ...second, ...said }),
+        await txn.end(true, { ...versionTwo, ...fields }),
         `error code for ${what}`,
         'error',
       ).equals(code);

@@ -19,7 +19,10 @@ export async function readViews(context: CaseContext, topic: string, end: bigint
 export const linesOf = (seen: readonly View[]): string[] =>
   seen.map(({ offsets, aborted }, from) => `${from}: ${offsets.join(' ')} without ${aborted.join(' ')}`);
 
-/** Leaves out what the views have beyond their last fetch offset, which a higher stable offset adds. */
+/**
+ * Drops the offsets and transactions beyond the last fetch offset, which a Fetch returns only once the last
+ * stable offset has risen.
+ */
 export const withinRange = (seen: readonly View[]): View[] =>
   seen.map(({ offsets, aborted }) => ({
     offsets: offsets.filter((offset) => offset < seen.length),

@@ -11,7 +11,10 @@ import type { Tree } from '../../wire/tree.ts';
 /** A race needs many attempts on a real clock. In a simulation each attempt is the same. */
 const mostAborts = { real: 2_000, virtual: 5 };
 const durationMs = 4_000;
-/** A slow broker gets more time for so many. They find a race in one of 300 aborts nine times out of ten. */
+/**
+ * A slow broker gets more time until it has done this many aborts. They find a race that hits one abort in
+ * 300 nine times out of ten.
+ */
 const leastAborts = 700;
 const longestMs = 45_000;
 
@@ -22,6 +25,8 @@ export default defineCase({
   apis: { ...transactionApis, Fetch: 4 },
 
   async run(context) {
+    // Again and again, write a record and abort it while a read_committed Fetch waits. No response may show
+    // the record to the consumer.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

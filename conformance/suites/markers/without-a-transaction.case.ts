@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { markers: 4 },
 
   async run(context) {
+    // Send markers for producers that have no open transaction. Each is accepted, but aborts nothing, and
+    // does not end the open transaction of another producer.
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -16,6 +16,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A partition has replicas on two fake brokers and a real one, and the fake follower is unregistered. The
+    // controller must keep that broker out of the ISR, still fence the silent leader, elect the real broker,
+    // and work after its own restart.
     const { client, cluster, expect, topicName, untestable } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     // Neither sends further heartbeats, so their sessions expire in this order.

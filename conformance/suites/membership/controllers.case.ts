@@ -30,15 +30,20 @@ export default defineCase({
   minEvidence: { registrations: 3, refused: 2 },
 
   async run(context) {
+    // Register a fake controller with different supported features. Standby controllers refuse the
+    // registration. The active one accepts it, and then refuses UpdateFeatures unless the fake controller
+    // supports the level.
     const { client, cluster, expect, evidence } = context;
     const { leader } = await untilLed(context);
-    const whole = await client.eventually(
+    const initialError = await client.eventually(
       async () => await errorOfUpdate(context),
       (errorCode) => errorCode === NONE,
     );
-    expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').isError(
-      'NONE',
-    );
+    expect(
+      'REG-038',
+      initialError,
+      'error code of UpdateFeatures after the start of all controllers',
+    ).isError('NONE');
 
     const register = async (
       node: number,
@@ -64,12 +69,12 @@ export default defineCase({
         evidence('refused');
       },
     );
-    const all = { name: feature, minSupportedVersion: 1, maxSupportedVersion: 32_000 };
-    const none = { ...all, minSupportedVersion: 31_999 };
+    const everyLevel = { name: feature, minSupportedVersion: 1, maxSupportedVersion: 32_000 };
+    const laterLevels = { ...everyLevel, minSupportedVersion: 31_999 };
     const registrations = [
       ['no feature', 'first', [], INVALID_UPDATE_VERSION],
-      ['every level', 'second', [all], NONE],
-      ['only later levels', 'third', [none], INVALID_UPDATE_VERSION],
+      ['every level', 'second', [everyLevel], NONE],
+      ['only later levels', 'third', [laterLevels], INVALID_UPDATE_VERSION],
     ] as const;
     for (const [what, incarnation, features, wanted] of registrations) {
       const errorCode = await register(leader, incarnation, features);

@@ -21,6 +21,8 @@ export default defineCase({
   minEvidence: { forwarded: 2, refused: 7 },
 
   async run(context) {
+    // A fake broker forwards CreateTopics to the controller in an Envelope. Then it sends invalid Envelopes,
+    // each of which gets its error, and the connection must still serve a valid one.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     const broker = await FakeBroker.open(context, 71);

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { refused: 3, records: 1 },
 
   async run(context) {
+    // A fake broker fetches the metadata log. A wrong leader epoch or cluster id is refused, and a Fetch that
+    // waits at the end of the log returns when a topic is created.
     const { client, expect, evidence, topicName } = context;
     const broker = await FakeBroker.open(context, 71);
     const old = await broker.fetchMetadata({ offset: 0n, leaderEpoch: 0 });

@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill the active controller, and watch a partition for longer than a broker session. Its state must not
+    // change, and topics can still be deleted and created.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const { topic, producer, before } = await replicatedTopic(context, { count: 1 });
@@ -48,7 +50,8 @@ export default defineCase({
     }
   },
 
-  // The brokers are the controllers. The partition has no replica on the node that is lost.
+  // For clusters whose brokers are also the controllers. The partition has no replica on the node that is
+  // killed.
   fallback: {
     checks: ['REG-044'],
     nodes: 3,

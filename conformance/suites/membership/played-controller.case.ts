@@ -33,6 +33,8 @@ export default defineCase({
   needs: ['listen'],
 
   async run(context) {
+    // A fake controller becomes the leader of the quorum, so the real broker sends its requests there. The
+    // case examines these requests and chooses the responses.
     const quorum = await FakeQuorum.join(context);
     await quorum.lead(quorum.voters[0]);
     quorum.log.append(quorum.epoch);
@@ -49,6 +51,10 @@ const brokerEpochIn = ({ log }: FakeQuorum, node: number): unknown =>
   log.records.findLast(({ name, fields }) => name === 'RegisterBrokerRecord' && fields.brokerId === node)
     ?.fields.brokerEpoch;
 
+/**
+ * The broker sends heartbeats at its interval, with the offset of the last committed record, not of an
+ * uncommitted one.
+ */
 async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [controller] = quorum.voters;
   const applied = quorum.highWatermark - 1n;
@@ -62,7 +68,7 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
   };
   await nextHeartbeat(applied);
   const { monotonicMs } = await client.now();
-  // The first ones may have waited for a response to the one before.
+  // The case times five heartbeats, because the first ones may have been queued behind an unanswered one.
   for (let more = 0; more < 4; more++) await nextHeartbeat();
   const body = await nextHeartbeat();
   expect(
@@ -85,7 +91,7 @@ const requestIn = ({ body }: Received): ReturnType<typeof decodeRequest> =>
 
 /**
  * The response to an Envelope in which the controller refuses everything, with an error that the broker would
- * not return itself.
+ * not return itself. `shift` is added to the correlation id.
  */
 function refusalOf(envelope: Received, shift = 0): Tree {
   const { api, version, header, body } = requestIn(envelope);
@@ -130,6 +136,7 @@ const outcomes: readonly (readonly [string, readonly Answering[], number | 'clos
 const outcomeOf = (reply: Reply): unknown =>
   reply.kind === 'answer' ? firstErrorIn(reply.body) : reply.kind;
 
+/** The broker forwards administrative requests unchanged, and handles each row of `outcomes`. */
 async function forwardRequests(
   { client, cluster, expect, topicName }: CaseContext,
   quorum: FakeQuorum,
@@ -172,6 +179,7 @@ async function forwardRequests(
   }
 }
 
+/** The broker creates a client's missing topic through an Envelope, and the offsets topic without one. */
 async function createTopics(
   { client, cluster, expect, topicName }: CaseContext,
   quorum: FakeQuorum,
@@ -206,6 +214,7 @@ async function createTopics(
   ]);
 }
 
+/** The broker retries AllocateProducerIds, and gives out ids only from the blocks of successful responses. */
 async function askForProducerIds(
   { client, cluster, expect }: CaseContext,
   quorum: FakeQuorum,
@@ -247,6 +256,9 @@ async function askForProducerIds(
   ).equals([node, brokerEpochIn(quorum, node)]);
 }
 
+/**
+ * The broker applies UnfenceBrokerRecord and FenceBrokerRecord, which controllers wrote before release 3.3.
+ */
 async function applyEarlierRecords({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { log } = quorum;
   const [id, epoch] = [80, log.end.endOffset];

@@ -17,10 +17,14 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A broker registers with its previous broker epoch only after a clean stop. The case sees that in the
+    // election: as the last member of an ISR, the broker leads again after a clean stop, but not after a
+    // kill.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    // The other replica stays an eligible leader, so that this one is elected only if it is one, too.
+    // The fenced fake replica stays an eligible leader replica (ELR). So the real broker is elected only if
+    // it is eligible too, and not as the last known leader.
     const other = await FakeBroker.join(context);
     await createOn(context, topic, [node, other.id], undefined, {
       'min.insync.replicas': '2',

@@ -19,6 +19,9 @@ export default defineCase({
   minEvidence: { refused: 8 },
 
   async run(context) {
+    // Send BrokerRegistration with invalid log directories or features. With several mistakes the first check
+    // decides the error: cluster id, duplicate broker id, directories, features. `twin` has the id of a
+    // running broker.
     const { client, cluster, expect, evidence } = context;
     const [running] = cluster.nodes as [number];
     const broker = await FakeBroker.open(context, id);

@@ -20,10 +20,12 @@ export default defineCase({
   minEvidence: { looks: 1 },
 
   async run(context) {
+    // Kill a broker, and shortly before its session would expire kill the active controller. The next
+    // controller must give each broker a whole new session, and then fence only the dead one.
     const { client, cluster, expect, evidence } = context;
-    const second = cluster.nodes[1]!;
+    const killedBroker = cluster.nodes[1]!;
     const before = await untilLed(context);
-    await cluster.stop(second, 'kill');
+    await cluster.stop(killedBroker, 'kill');
     await client.sleep(silenceMs);
     const killedAt = (await client.now()).monotonicMs;
     await cluster.stop(before.leader, 'kill');
@@ -51,12 +53,12 @@ export default defineCase({
     await client.waitFor(
       promised('REG-005', 'the fencing of the killed broker'),
       async () => await listedBrokers(client),
-      (ids) => !ids.includes(second),
+      (ids) => !ids.includes(killedBroker),
     );
     await client.sleep(afterwardsMs); // The session of the other broker would end at about the same time.
     const later = await listedBrokers(client);
     expect('REG-018', later, 'brokers in Metadata after the new session', 'cluster-state').equals(
-      sorted(cluster.nodes.filter((node) => node !== second)),
+      sorted(cluster.nodes.filter((node) => node !== killedBroker)),
     );
   },
 });

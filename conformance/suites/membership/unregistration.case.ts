@@ -13,6 +13,8 @@ export default defineCase({
   apis: { UnregisterBroker: 0, DescribeCluster: 2 },
 
   async run(context) {
+    // Stop the leader of a partition and unregister it. It disappears from DescribeCluster but keeps its
+    // replica, the other replica leads, and the broker can register again when it starts.
     const { client, cluster, expect, topicName, enforces, offers } = context;
     const topic = topicName();
     const [stays, , brokerId] = await rolesOf(context);

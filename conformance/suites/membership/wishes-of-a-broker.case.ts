@@ -5,6 +5,7 @@ import { eventualBrokers, eventualPartition, sorted } from '../../testkit/cluste
 import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 const [id, otherId] = [71, 72];
+/** A heartbeat with this offset claims to have read the whole metadata log, and more. */
 const farAhead = { currentMetadataOffset: 1_000_000_000n };
 const wantsShutDown = { ...farAhead, wantShutDown: true };
 
@@ -26,6 +27,8 @@ export default defineCase({
   minEvidence: { unfenced: 2, fenced: 1, stopped: 3 },
 
   async run(context) {
+    // Two fake brokers ask in their heartbeats to be unfenced, fenced or shut down, and the case checks each
+    // decision of the controller.
     const { client, cluster, expect, evidence, topicName } = context;
     const broker = await FakeBroker.open(context, id);
     await broker.register('first');
@@ -35,6 +38,7 @@ export default defineCase({
       .orStop();
     evidence('unfenced');
 
+    // A repeated registration must leave the broker unfenced, so it can lead a new topic.
     await broker.register('first');
     const topic = topicName();
     const [follower] = cluster.nodes as [number];
@@ -78,8 +82,8 @@ export default defineCase({
 });
 
 /**
- * Stops the broker that leads the topic, while the other one has not applied the change of the leader for
- * some time.
+ * The leader of the topic asks to shut down. The controller moves the leadership at once, but allows the
+ * shutdown only when `other` has read that change in the metadata log.
  */
 async function stopLeader(
   { client, expect, evidence }: CaseContext,

@@ -11,7 +11,7 @@ import {
 } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 
-/** Enough metadata for several snapshots. */
+/** This many topics are enough metadata for several snapshots. */
 const fillers = 6;
 /** Apache Kafka deletes the log before a snapshot once a minute. No client can observe that. */
 const cleaningMs = 61_000;
@@ -34,6 +34,9 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // Delete a topic while its leader is paused, and let a snapshot replace that part of the metadata log.
+    // The resumed broker must stop serving the topic. Then a broker that restarts from a snapshot must still
+    // omit a stopped broker from Metadata.
     const { client, enforces, expect, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

@@ -14,7 +14,9 @@ const mostTopics = 40;
 const snapshotsOn = async (disk: NodeDisk): Promise<string[]> =>
   (await disk.list(home)).map(({ name }) => name).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name));
 
-/** Expects that the inspector finds snapshots that agree with the log. */
+/**
+ * Expects that ktck's check of a data directory finds the snapshots well-formed and consistent with the log.
+ */
 async function expectSound({ expect, evidence }: CaseContext, disk: NodeDisk): Promise<void> {
   const tree = await treeOfNode(disk, (path) => !path.includes('-') || path.startsWith(home));
   const wrong = inspectDirectory(tree).findings.filter(({ severity }) => severity === 'error');
@@ -37,10 +39,12 @@ export default defineCase({
   minEvidence: { snapshots: 2 },
 
   async run(context) {
+    // Change the metadata until the node has written two more snapshots. Stop it, and examine the files.
     const { client, cluster, expect, topicName } = context;
     const node = cluster.nodes[0]!;
     const disk = cluster.disk(node);
-    // Whatever of this the broker accepts must be in the snapshots, too.
+    // Quotas, credentials and settings put further kinds of records into the snapshots, if the broker accepts
+    // them.
     if (client.versions('AlterClientQuotas'))
       await alterQuotas(client, [set(ofClient('app'), { producer_byte_rate: 1_000_000 })]);
     if (client.versions('AlterUserScramCredentials'))

@@ -3,7 +3,7 @@ import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 const intervalMs = 4_000;
 const retentionMs = 30_000;
-/** On a busy machine a file appears so much later than its last record. */
+/** On a busy machine a snapshot file may appear this long after its last record. */
 const writingMs = 10_000;
 /** Apache Kafka looks for old snapshots once a minute. */
 const longestMs = 150_000;
@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // Change a topic setting once a second, and watch the snapshot files until one is deleted. Snapshots must
+    // appear, but no more often than the interval, and none may be deleted before the retention time.
     const topic = topicName();
     await client.createTopic(topic);
     const snapshots = async (): Promise<string[]> =>

@@ -15,8 +15,9 @@ const listeners = [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9, securityPro
 const [upgrade, safeDowngrade] = [1, 2];
 
 /**
- * The versions of RegisterBrokerRecord and of the records of partitions, and whether the level has brought
- * records or fields.
+ * For each level of metadata.version: the version of RegisterBrokerRecord, that of PartitionRecord and
+ * PartitionChangeRecord, and whether the level introduced records or fields, which forbids a downgrade from
+ * it.
  */
 const levels = [
   { level: 7, broker: 1, partition: 0, hasChanged: true },
@@ -41,6 +42,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Format the controller with the lowest level, and upgrade it step by step. At each level register a
+    // broker, create a topic and fence the broker, and check the versions of the records in the metadata log.
+    // Error 95 is INVALID_UPDATE_VERSION, and 35 is UNSUPPORTED_VERSION.
     const { client, expect } = context;
     const { clusterId = '' } = await client.call('Metadata', client.version('Metadata', 12), {
       topics: [],

@@ -63,6 +63,9 @@ export default defineCase({
   minEvidence: { refused: 4, changed: 2 },
 
   async run(context) {
+    // Send invalid feature updates, which must change nothing. Then lower an enabled feature by one level and
+    // raise it again. Each change must show in ApiVersions with a higher epoch, and validate_only must change
+    // nothing.
     const { client, expect, evidence, untestable } = context;
     const update = async (feature: string, level: number, upgradeType: number, validateOnly = false) => {
       const featureUpdates = [{ feature, maxVersionLevel: level, upgradeType }];

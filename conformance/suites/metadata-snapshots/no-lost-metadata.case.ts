@@ -12,6 +12,8 @@ export default defineCase({
   apis: { UpdateFeatures: 1 },
 
   async run({ client, expect, eachExample }) {
+    // Downgrade metadata.version to the lowest level, as a safe (2) and as an unsafe (3) downgrade. Both are
+    // refused.
     await eachExample([2, 3], async (upgradeType) => {
       const body = {
         timeoutMs: 30_000,
@@ -19,7 +21,7 @@ export default defineCase({
         validateOnly: false,
       };
       const answer: Tree = await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), body);
-      const [result] = (answer.results ?? []) as readonly Tree[]; // Before version 2 it has the error.
+      const [result] = (answer.results ?? []) as readonly Tree[]; // Has the error before v2.
       expect(
         'FEA-004',
         result?.errorCode ?? answer.errorCode,

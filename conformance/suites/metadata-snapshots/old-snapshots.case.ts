@@ -12,6 +12,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {
+    // With a retention of one byte, create topics until there are three snapshots. The older ones must be
+    // deleted, and a restart must still find every topic.
     const [node] = cluster.nodes as [number];
     const snapshots = async (): Promise<string[]> =>
       (await cluster.disk(node).list('__cluster_metadata-0'))
@@ -25,7 +27,7 @@ export default defineCase({
       await client.createTopic(topics.at(-1)!, { partitions: 3 });
     }
 
-    // Apache Kafka looks once a minute.
+    // Apache Kafka looks for old snapshots once a minute.
     const old = (await snapshots()).slice(0, -1);
     const left = await client.eventually(snapshots, (names) => !names.some((name) => old.includes(name)));
     expect(

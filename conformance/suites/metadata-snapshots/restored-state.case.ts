@@ -84,6 +84,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Build up metadata of many kinds with fake brokers, and wait until a snapshot contains it. Restart the
+    // controller, and start the real broker with an empty disk. The broker must show the same metadata, and
+    // the controller must remember its epochs, reassignments and producer ids.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [topic, filler] = [topicName(), topicName('filler')];
@@ -101,11 +104,11 @@ export default defineCase({
     const allocate = async (broker: FakeBroker): Promise<Tree> =>
       await broker.call('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
     const block = await allocate(leader);
-    const stayRecovering = await loseBroker(context, leader.id);
-    const recovering = await stayRecovering();
+    const alterAsRecovering = await loseBroker(context, leader.id);
+    const recovering = await alterAsRecovering();
     await untilInSnapshot(context, filler);
 
-    const look = async (): Promise<unknown> => {
+    const readMetadata = async (): Promise<unknown> => {
       const { brokers, topics } = await client.call('Metadata', client.version('Metadata', 12), {
         topics: [{ name: topic }],
         allowAutoTopicCreation: false,
@@ -129,17 +132,19 @@ export default defineCase({
     };
     const reassignments = async (): Promise<unknown> =>
       (await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics: null })).topics;
-    const [before, reassigned] = [await look(), await reassignments()];
+    const [before, reassigned] = [await readMetadata(), await reassignments()];
 
     await cluster.stop(node, 'clean');
     await cluster.wipe(node);
     await cluster.restart(cluster.controller!, 'kill');
     await cluster.start(node);
-    expect('SNP-009', await look(), 'metadata at a broker that has started without any').equals(before);
+    expect('SNP-009', await readMetadata(), 'metadata at a broker that has started without any').equals(
+      before,
+    );
     expect('SNP-010', await reassignments(), 'reassignments').equals(reassigned);
     expect(
       'SNP-010',
-      await stayRecovering(),
+      await alterAsRecovering(),
       'error codes for a leader that is still recovering',
       'error',
     ).equals(recovering);

@@ -57,6 +57,8 @@ export default defineCase({
   minEvidence: { versions: 1 },
 
   async run({ client, expect, evidence, axis, eachExample }) {
+    // Send a plain request in each advertised version of the API: each must get a readable response. The
+    // versions just outside the range must be rejected.
     const api = axis.api as (typeof apis)[number];
     const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find((entry) => entry.apiKey === apiKeys[api]);

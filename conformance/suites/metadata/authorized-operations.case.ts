@@ -9,11 +9,12 @@ const notAsked = -2_147_483_648;
 const known = 0x7ff8;
 /** READ, WRITE and DESCRIBE. */
 const used = (1 << 3) | (1 << 4) | (1 << 8);
+/** The bit fields with every operation that applies to a topic, and to the cluster. */
 const [allOfTopic, allOfCluster] = [3_576, 8_096];
 const inTopic = { api: 'Metadata', field: 'topicAuthorizedOperations' };
 const inCluster = { api: 'Metadata', field: 'clusterAuthorizedOperations' };
 
-/** Without one DescribeAcls answers SECURITY_DISABLED. */
+/** A broker without an authorizer answers DescribeAcls with SECURITY_DISABLED. */
 async function hasAuthorizer(client: Client): Promise<boolean> {
   if (!client.versions('DescribeAcls')) return false;
   const names = { resourceNameFilter: null, principalFilter: 'User:ktck', hostFilter: null };
@@ -28,6 +29,9 @@ export default defineCase({
   axes: { version: { api: 'Metadata', from: 8 } },
 
   async run({ client, expect, axis, topicName, untestable }) {
+    // Ask for Metadata without and with the authorized operations. They are the minimum int32 unless
+    // requested, and include every operation if there is no authorizer. Only versions 8 to 10 have the field
+    // of the cluster.
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);

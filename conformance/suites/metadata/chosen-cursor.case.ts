@@ -10,11 +10,15 @@ export default defineCase({
   apis: { DescribeTopicPartitions: 0 },
 
   async run({ client, expect, topicName, eachExample }) {
+    // Send DescribeTopicPartitions with cursors that no response has returned. Each page must begin with the
+    // first existing partition at or after the cursor.
     const names = [topicName('a'), topicName('b'), topicName('c')].sort();
     const [first, missing, last] = names as [string, string, string];
     await client.createTopic(first, { partitions: 3 });
     await client.createTopic(last, { partitions: 2 });
     const at = (name: string, partitionIndex: number): Tree => ({ topicName: name, partitionIndex });
+    // Each row: description, requested topics, cursor, partition limit, expected partitions, expected next
+    // cursor.
     const rows: readonly (readonly [
       string,
       readonly string[],

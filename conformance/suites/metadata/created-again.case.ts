@@ -13,6 +13,8 @@ export default defineCase({
   optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
 
   async run(context) {
+    // One Metadata request names an existing topic and two new ones, and creates both. After one of them is
+    // deleted, the same request creates it again.
     const { client, expect, topicName, untestable } = context;
     await requireAutoCreation(context);
     const [there, first, second] = [topicName('there'), topicName('first'), topicName('second')];

@@ -16,6 +16,8 @@ export default defineCase({
   optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
 
   async run(context) {
+    // Ask for Metadata of a topic that does not exist. It must be created with the broker's default numbers
+    // of partitions and replicas, and accept a record.
     const { client, expect, axis, topicName } = context;
     await requireAutoCreation(context);
     const version = Number(axis.version);

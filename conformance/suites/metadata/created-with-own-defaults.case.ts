@@ -11,6 +11,8 @@ export default defineCase({
   optionalConfig: { 'default.replication.factor': '1' },
 
   async run({ client, cluster, config, expect, topicName }) {
+    // Restart one broker with other topic defaults than the rest of the cluster. A topic that a Metadata
+    // request to this broker creates must have that broker's defaults.
     const broker = cluster.nodes[1]!;
     await cluster.stop(broker, 'clean');
     const hasFactor = config['default.replication.factor'] !== undefined;

@@ -24,6 +24,8 @@ export default defineCase({
   apis: { DescribeTopicPartitions: 0, Metadata: 10 },
 
   async run({ client, expect, topicName, untestable, recentExchanges }) {
+    // DescribeTopicPartitions must agree with Metadata about a topic, list it among all topics, and not
+    // create an unknown one.
     const [topic, missing] = [topicName('known'), topicName('missing')];
     const { topicId } = await client.createTopic(topic, { partitions: 3 });
     const version = client.version('Metadata', 12);

@@ -11,6 +11,8 @@ export default defineCase({
   axes: { version: { api: 'Metadata', from: 7 }, by: [0, 1] },
 
   async run({ client, expect, axis, topicName }) {
+    // Send the leader epoch from Metadata, plus `by`, in ListOffsets, Fetch and OffsetForLeaderEpoch. The
+    // leader accepts the epoch itself, and does not know the next one.
     const version = Number(axis.version);
     const by = Number(axis.by);
     const name = topicName();

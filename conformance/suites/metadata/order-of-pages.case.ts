@@ -1,8 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { allPages, partitionNames } from './topic-partitions.ts';
 
-/** In the order of their bytes. A collation orders letter case, punctuation or numbers in another way. */
-const ends = ['Billing', 'a-z', 'a10', 'a9', 'a_b', 'audit'];
+/**
+ * Ends of topic names, in the order of their bytes. A collation orders letter case, punctuation or numbers in
+ * another way.
+ */
+const suffixes = ['Billing', 'a-z', 'a10', 'a9', 'a_b', 'audit'];
 
 export default defineCase({
   id: 'metadata/order-of-pages',
@@ -11,7 +14,8 @@ export default defineCase({
   apis: { DescribeTopicPartitions: 0 },
 
   async run({ client, expect, topicName }) {
-    const names = ends.map((end) => topicName(end));
+    // Page through these topics, one partition at a time. Each partition must appear exactly once.
+    const names = suffixes.map((end) => topicName(end));
     for (const name of names.toReversed()) await client.createTopic(name);
 
     const pages = await allPages(client, names.toReversed(), { limit: 1, mostPages: names.length + 3 });

@@ -12,6 +12,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // Stop the leader of a partition. The leader and the controller that Metadata then names must be listed
+    // brokers, or -1.
     const name = topicName();
     await client.createTopic(name);
     const stopped = await client.leaderOf(name);

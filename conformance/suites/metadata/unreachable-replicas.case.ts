@@ -16,6 +16,10 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Put replicas on fake brokers that clients cannot reach: `fenced` was never unfenced, `lost` is fenced
+    // later, and `hidden` has no listeners. Metadata must list these replicas as offline. If such a broker
+    // was the leader, the partition has LEADER_NOT_AVAILABLE (5), or from v6 on LISTENER_NOT_FOUND (72) for
+    // `hidden`.
     const { client, expect, topicName } = context;
     const [serving, lost] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const fenced = await absentBroker(context);

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { answered: 1 },
 
   async run({ client, expect, evidence, axis, recentExchanges }) {
+    // Send ApiVersions (API key 18) in a version that the broker does not have. Whatever the body is, it must
+    // answer in version 0 with UNSUPPORTED_VERSION and its own range, and keep the connection open.
     const plain = await client.call('ApiVersions', 0, {});
     const advertised = plain.apiKeys.find((row) => row.apiKey === 18);
     expect('META-001.1', advertised, 'entry of ApiVersions in its own response').isPresent().orStop();
@@ -23,6 +25,8 @@ export default defineCase({
       { clientSoftwareName: 'x', clientSoftwareVersion: '1' },
       header,
     );
+    // The header alone: key, version and correlation id (8), the client id (2 + 4), and the count of tags
+    // (1).
     const cut = axis.body === 'sound' ? sound.length : 8 + 2 + 4 + 1;
     const garbage = axis.body === 'garbage' ? [0xff, 0xff, 0xff, 0xff, 0xff, 0xff] : [];
 

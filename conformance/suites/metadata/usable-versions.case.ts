@@ -1,5 +1,7 @@
 /**
- * The runner also performs this case before all others, which then avoid the versions that it has failed
+ * Tries the advertised versions of the common APIs with realistic requests, and expects a readable response
+ * to each. `trials.send` tries the highest and the `usual` version, and all others if one of these fails. The
+ * runner also performs this case before all others, which then avoid the versions that failed
  * (runner/execution/version-probe.ts).
  */
 
@@ -22,7 +24,10 @@ interface Topic {
   readonly leader: number;
 }
 
-/** Does without `client.createTopic`, which depends on the versions under test. */
+/**
+ * Creates a topic and finds its leader, without `client.createTopic`, which depends on the versions under
+ * test.
+ */
 async function newTopic(
   { client, cluster, topicName }: CaseContext,
   trials: VersionTrials,
@@ -52,7 +57,10 @@ async function newTopic(
   return found === 'unanswered' ? undefined : found;
 }
 
-/** `metadata/not-created` reports an unwanted creation. Other cases avoid it by asking for all topics. */
+/**
+ * Notes whether Metadata creates a topic although the request forbids it. Other cases then ask for all topics
+ * instead, and `metadata/not-created` reports the bug.
+ */
 async function ofAbsentTopic({ client, topicName }: CaseContext, trials: VersionTrials): Promise<void> {
   if ((client.versions('Metadata')?.max ?? 0) < 4) return;
   const body = (version: number) => byName(version, [topicName('absent')]);
@@ -75,6 +83,7 @@ async function ofOlderCreateTopics({ client, topicName }: CaseContext, trials: V
   await trials.send('CreateTopics', { upTo: 4, body });
 }
 
+/** Tries the APIs that write, read, describe and delete a topic. */
 async function ofTopics(
   { client }: CaseContext,
   trials: VersionTrials,
@@ -109,6 +118,7 @@ async function ofTopics(
   });
 }
 
+/** Tries the APIs of the group and transaction coordinators. */
 async function ofCoordinators(context: CaseContext, trials: VersionTrials): Promise<void> {
   const name = context.topicName();
   const { topicId } = await context.client.createTopic(name);
@@ -142,7 +152,7 @@ async function ofCoordinators(context: CaseContext, trials: VersionTrials): Prom
   await ofUnknownProducer(trials, groupId, name);
 }
 
-/** A known member would have to wait for rebalances. */
+/** Sends the group requests as an unknown member, because a known one would have to wait for rebalances. */
 async function ofUnknownMember(
   trials: VersionTrials,
   groupId: string,

@@ -21,7 +21,7 @@ import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [promptMs, roundMs] = [500, 1_000];
-/** How long a response may take after that to another version, and while no version is answered. */
+/** How many rounds to wait for a response: once another version was answered, and while none is. */
 const [furtherRounds, mostRounds] = [4, 30];
 
 export interface Trial<Name extends Api> {
@@ -37,12 +37,13 @@ export interface Trial<Name extends Api> {
   readonly isUnusual?: boolean;
 }
 
+/** The request in one version, and what came back. */
 interface Attempt {
   readonly api: Api;
   readonly version: number;
   readonly connection: Connection;
   readonly request: Tree;
-  /** A text says why the response cannot be read. */
+  /** The reply, or a text that says why the response cannot be read. */
   reply: Reply | string;
   body?: Tree;
   flaw?: Flaw | undefined;
@@ -84,7 +85,7 @@ const responseIn = (attempts: readonly Attempt[]): Tree | undefined =>
 export class VersionTrials {
   readonly #pending = new Map<Api, Pending>();
   readonly #context: CaseContext;
-  /** These are not sent again. */
+  /** The versions that have failed, which are not sent again. */
   readonly #failed = new Map<Api, readonly number[]>();
 
   constructor(context: CaseContext) {
@@ -153,6 +154,7 @@ export class VersionTrials {
     return attempts;
   }
 
+  /** Waits one round for the outstanding responses, and checks each API that is complete or out of time. */
   async #round(): Promise<void> {
     const all = [...this.#pending.values()];
     const open = all.flatMap(({ attempts }) => attempts.filter(isOpen));
@@ -160,6 +162,7 @@ export class VersionTrials {
     for (const pending of all) {
       const { api, attempts, isUnusual } = pending;
       const round = ++pending.rounds;
+      // A broker that answers late may be merely slow, so each new response extends the wait for the others.
       if (attempts.some((attempt) => attempt.body && open.includes(attempt)))
         pending.lastRound = round + Math.min(Math.max(2 * round, furtherRounds), mostRounds);
       if (round < pending.lastRound && attempts.some(isOpen)) continue;
@@ -182,6 +185,7 @@ export class VersionTrials {
     attempt.after = this.#context.recentExchanges().slice(0, 1);
   }
 
+  /** Reports the versions that failed, and records them so that other cases avoid them. */
   #check(api: Api, attempts: readonly Attempt[]): void {
     const { client, expect, evidence } = this.#context;
     // Clients use the highest version, so reports show that one first.

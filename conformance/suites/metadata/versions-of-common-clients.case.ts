@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 
 /** The newest versions that clients of Apache Kafka 2.1 send, by API key. */
-const ofOldestClients: readonly (readonly [api: string, key: number, version: number])[] = [
+const oldestClientVersions: readonly (readonly [api: string, key: number, version: number])[] = [
   ['Produce', 0, 7],
   ['Fetch', 1, 10],
   ['ListOffsets', 2, 4],
@@ -44,7 +44,7 @@ const ofOldestClients: readonly (readonly [api: string, key: number, version: nu
 ];
 
 /** librdkafka turns a feature off if the range of the broker lacks this version. */
-const ofFeatures: typeof ofOldestClients = [
+const featureVersions: typeof oldestClientVersions = [
   ['Produce', 0, 3],
   ['Fetch', 1, 4],
   ['FindCoordinator', 10, 0],
@@ -60,9 +60,9 @@ export default defineCase({
     const lowestOf = (key: number): number =>
       Number(advertised.find(({ apiKey }) => apiKey === key)?.minVersion ?? 0);
     expect('META-027', lowestOf(0), 'lowest version of Produce').equals(0);
-    for (const [api, key, version] of ofOldestClients)
+    for (const [api, key, version] of oldestClientVersions)
       expect('META-028', lowestOf(key), `lowest version of ${api}`).atMost(version);
-    for (const [api, key, version] of ofFeatures) {
+    for (const [api, key, version] of featureVersions) {
       const highest = Number(advertised.find(({ apiKey }) => apiKey === key)?.maxVersion ?? version);
       expect('META-034', lowestOf(key), `lowest version of ${api}`).atMost(version);
       expect('META-034', highest, `highest version of ${api}`).atLeast(version);
