@@ -1,3 +1,8 @@
+/**
+ * A KRaft controller takes over a cluster in ZooKeeper mode. From then on it must write each change both to
+ * its metadata log and to ZooKeeper, and tell the brokers. Two fake brokers, with the ids `a` and `b`, record
+ * what they are told. "Entities" are settings, quotas, credentials, ACLs and delegation tokens.
+ */
 import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
@@ -91,6 +96,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const stores = new BothStores(context, zookeeper);
   for (const topic of ['kept', 'deleted']) await client.createTopic(topic, { subjectDefaults: true });
   await cluster.start(cluster.controller!, { ...migrates, ...fakeBrokerConfig, ...authorizer });
+  // The controller waits for each broker that is registered in ZooKeeper, so this one holds the copy back.
   const gate = await FakeZkBroker.register(context, awaited);
   for (const each of cluster.nodes) await restartWith(context, each, migrates);
   await withoutController({ client, zookeeper }, cluster.nodes);
@@ -166,6 +172,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   return { context, stores, fakes: [first, second], change };
 }
 
+/** The znode of the latest block of 1,000 producer ids. */
 const block = (lastId: number): Tree => ({
   version: 1,
   broker: a,
@@ -173,6 +180,7 @@ const block = (lastId: number): Tree => ({
   block_end: String(lastId),
 });
 
+/** Changes topics, ISRs and brokers at the controller. ZooKeeper and the fake brokers must follow. */
 async function changePartitions({
   context,
   stores,
@@ -248,6 +256,9 @@ async function changePartitions({
   }
 }
 
+/**
+ * Changes entities and allocates producer ids. ZooKeeper must follow, and /migration must note the offset.
+ */
 async function changeEntities({ context, stores, fakes: [{ broker }], change }: Migrating): Promise<void> {
   const { expect } = context;
   for (const { id, api, body, znodes } of entityChanges) {
@@ -297,7 +308,10 @@ async function changeInLogAlone(
   stores.entities['/config/topics/moving'] = settings({ 'retention.ms': value });
 }
 
-/** Makes ZooKeeper differ from the metadata log in every way, as if many changes had not reached it. */
+/**
+ * Makes ZooKeeper differ from the metadata log in every way, as if many changes had not reached it. After its
+ * next election the controller must repair all of it.
+ */
 async function repairZooKeeper(migrating: Migrating): Promise<void> {
   const { context, stores } = migrating;
   const { zookeeper } = stores;
@@ -359,7 +373,10 @@ async function repairZooKeeper(migrating: Migrating): Promise<void> {
   await stores.expect('MIG-005', `controller epoch ${when}`, epochOf, epoch + 1);
 }
 
-/** The case writes what a controller of a later quorum epoch would. */
+/**
+ * Writes /controller as a controller of a later quorum epoch would. The real controller must leave ZooKeeper
+ * alone until that znode names an earlier quorum epoch than its own.
+ */
 async function yieldToLaterController(migrating: Migrating): Promise<void> {
   const { context, stores } = migrating;
   const { client, cluster, expect } = context;

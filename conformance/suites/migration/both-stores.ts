@@ -1,8 +1,7 @@
 /**
- * Compares what ZooKeeper has and what the fake brokers were told with what the case expects.
- *
- * Shape   the case changes `entities`, `liveBrokers` and the cluster, and then calls one of the methods,
- *         which wait.
+ * During a migration the KRaft controller also writes its metadata to ZooKeeper. `BothStores` compares what
+ * ZooKeeper has, and what the fake brokers were told, with what the case expects. The case updates `entities`
+ * and `liveBrokers`, changes the cluster, and then calls an `expect…` method, which waits for the change.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -19,12 +18,13 @@ import {
   storedPartitions,
 } from './stored-cluster.ts';
 
-/** A look reads all of ZooKeeper, so the pauses grow. Together they are about a minute and a half. */
+/** Each poll reads all of ZooKeeper, so the pauses grow. Together they are about a minute and a half. */
 const [firstPauseMs, lastPauseMs] = [20, 8_000];
 
 /** Some fields of partitions, by `topic/number`. `undefined`: there is no such partition. */
 type Wanted = Readonly<Record<string, Partial<Partition> | undefined>>;
 
+/** Reduces the partitions to those, and to the fields, that `wanted` names. */
 function partOf(partitions: Partitions, wanted: Wanted): Wanted {
   const part = ([name, fields]: [string, Wanted[string]]): [string, unknown] => {
     const found = partitions[name];

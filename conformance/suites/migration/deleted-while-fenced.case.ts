@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // During a migration, pause a broker until it is fenced, and delete a topic. After the broker has resumed
+    // and the KRaft controller has restarted, the broker must no longer show the topic.
     const { client, cluster, expect, topicName } = context;
     const [first, absent] = cluster.nodes as [number, number];
     const kraft = cluster.controller!;

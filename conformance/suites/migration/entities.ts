@@ -1,6 +1,7 @@
 /**
- * What ZooKeeper has before the copy, and the requests that change it afterwards, each with the znodes that
- * it must lead to.
+ * The data of the case `migration/both-stores`: the znodes that exist before the migration copies them to the
+ * metadata log, and the requests that change them afterwards, each with the znodes that must result.
+ * "Entities" are settings, quotas, credentials, ACLs and delegation tokens.
  */
 
 import { BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -9,10 +10,15 @@ import { deletion, upsertion } from '../../testkit/security/scram-credentials.ts
 import type { Tree } from '../../wire/tree.ts';
 import { credential, readers, settings, token } from './stored-cluster.ts';
 
-/** The fake brokers. The migration waits for the third as long as it is registered in ZooKeeper. */
+/**
+ * The ids of the fake brokers. The migration waits for `awaited` as long as it is registered in ZooKeeper.
+ */
 export const [a, b, awaited] = [901, 902, 903];
 
-/** The cluster is the case's own, so its topics need no prefix. */
+/**
+ * The entities before the migration, by the path of their znode. The case has a cluster of its own, so the
+ * topic names need no prefix.
+ */
 export const firstEntities = {
   '/config/topics/states': settings({ 'retention.ms': '1000001', 'segment.ms': '1000002' }),
   '/config/brokers/<default>': settings({ 'log.retention.ms': '1000003' }),
@@ -31,6 +37,7 @@ export const firstEntities = {
   '/delegation_token/tokens/two': token('two', 8_000_000_000_002),
 };
 
+/** The partitions of the topic `states`, each in another state. */
 export const states = [
   { replicas: [a, b], leader: a, leaderEpoch: 7 },
   { replicas: [b, a], leader: b, leaderEpoch: 3, isr: [b], isRecovering: true },

@@ -16,7 +16,7 @@ import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';
 import { goodAnswer, liveBrokersOf, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Partition, Partitions } from './stored-cluster.ts';
 
-/** The type of a request that names everything that the broker is to have. */
+/** The `type` of a LeaderAndIsr or UpdateMetadata that replaces all earlier state of the broker. */
 export const full = 2;
 /** The leader of a deleted partition in UpdateMetadata. */
 const deleted = -2;

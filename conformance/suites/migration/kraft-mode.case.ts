@@ -43,6 +43,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Migrate a cluster all the way: copy the metadata, restart each broker in KRaft mode, and end the
+    // migration. The topic keeps its id, setting and records, no producer id is reused, and ZooKeeper gets no
+    // more changes.
     const { client, cluster, expect, topicName } = context;
     const { nodes } = cluster;
     const kraft = cluster.controller!;

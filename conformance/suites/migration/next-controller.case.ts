@@ -23,6 +23,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The migration begins only when all three controllers run. Then make a partition's state in ZooKeeper
+    // outdated, and kill the active controller. The next one must take over and repair that state.
     const { client, cluster, expect, topicName } = context;
     const { nodes, controllers } = cluster;
     const zookeeper = await ZooKeeper.open(context);

@@ -24,6 +24,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Replace /controller by the persistent znode that a KRaft controller writes. The broker must resign as
+    // controller and leave the znode alone. When the znode is deleted, it is elected again.
     const { client, cluster, expect } = context;
     const [node] = cluster.nodes as [number];
     const zookeeper = await ZooKeeper.open(context);

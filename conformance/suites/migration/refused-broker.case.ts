@@ -8,6 +8,8 @@ export default defineCase({
   controllers: 1,
 
   async run(context) {
+    // A fake broker registers as a migrating ZooKeeper broker at a controller whose migration is disabled. It
+    // is refused, but accepted as a KRaft broker.
     const { expect } = context;
     const broker = await FakeBroker.open(context);
     const migrating = await broker.register('first', { isMigratingZkBroker: true });

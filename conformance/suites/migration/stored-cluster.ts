@@ -1,9 +1,8 @@
 /**
- * All that ZooKeeper has of a cluster, in a form that can be compared, and znodes as a cluster in ZooKeeper
- * mode writes them.
- *
- * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings
- *         is the same as none.
+ * Reads the metadata of a cluster from ZooKeeper in a form that can be compared, and writes znodes as a
+ * cluster in ZooKeeper mode would. Partitions are keyed by `topic/number`. Entities (settings, quotas,
+ * credentials, ACLs and delegation tokens) are keyed by the path of their znode; one without settings counts
+ * as absent.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -32,7 +31,7 @@ const topicsPath = '/brokers/topics';
 export const deletionsPath = '/admin/delete_topics';
 export const producerIdsPath = '/latest_producer_id_block';
 
-/** A partition without a state has the one that it gets when it is copied. */
+/** Reads all partitions. One without a state znode is given the state that the migration would give it. */
 export async function storedPartitions(zookeeper: ZooKeeper): Promise<Partitions> {
   const found: Record<string, Partition> = {};
   for (const topic of await zookeeper.children(topicsPath)) {
@@ -74,7 +73,7 @@ export async function removeAll(zookeeper: ZooKeeper, path: string): Promise<voi
 
 type NewPartition = Pick<Partition, 'replicas'> & Partial<Partition>;
 
-/** A partition without a leader gets no state. */
+/** Writes the znodes of a topic. A partition without a leader gets no state znode. */
 export async function putTopic(
   zookeeper: ZooKeeper,
   topic: string,
@@ -139,8 +138,8 @@ export const token = (tokenId: string, expiryTimestamp: number): Tree => ({
 });
 
 /**
- * Without what depends on who has written the znode: the order of ACLs, the notation of numbers, the salt of
- * a credential.
+ * Drops what depends on the writer of the znode: the order of ACLs, the notation of numbers, and the salt and
+ * keys of a credential.
  */
 function comparable(znode: Tree): Tree | undefined {
   if (znode.tokenId !== undefined) return znode;

@@ -27,6 +27,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Enable the migration node by node. The KRaft controller refuses changes until all brokers have
+    // registered. Then it claims /controller and copies the metadata, and a new topic reaches both ZooKeeper
+    // and the brokers.
     const { client, cluster, expect, topicName } = context;
     const [first, second] = cluster.nodes as [number, number];
     const kraft = cluster.controller!;

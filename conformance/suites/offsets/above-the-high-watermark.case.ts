@@ -9,6 +9,7 @@ import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
+/** The replica id of a consumer. */
 const consumer = -1;
 const notAvailable = [OFFSET_NOT_AVAILABLE, -1n];
 
@@ -22,6 +23,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The leader has three records, of which a fake follower confirms two. ListOffsets must hide the third
+    // from a consumer, but not from the follower. In a new leader epoch, lookups beyond the committed records
+    // get OFFSET_NOT_AVAILABLE until the follower catches up. Results are [error code, offset].
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const follower = await joinCluster(context);
@@ -38,7 +42,7 @@ export default defineCase({
       );
       return [errorCode, offset];
     };
-    const expectOfAll = async (when: string): Promise<void> => {
+    const expectUnaffectedLookups = async (when: string): Promise<void> => {
       expect(
         'LOF-018',
         await listed(consumer, now - 1n),
@@ -62,7 +66,7 @@ export default defineCase({
       ).equals([0, 2n]);
     };
 
-    await expectOfAll('in the first epoch');
+    await expectUnaffectedLookups('in the first epoch');
     expect('LOF-004', await listed(consumer, now), 'the record that is not committed', 'error').equals([
       0,
       -1n,
@@ -74,7 +78,7 @@ export default defineCase({
       async () => await listed(consumer, offsetSpec.earliest, epoch),
       ([code]) => code === NONE,
     );
-    await expectOfAll('in a new epoch');
+    await expectUnaffectedLookups('in a new epoch');
     await context.eachExample([offsetSpec.latest, now, now + 1n], async (timestamp) => {
       expect(
         'LOF-016',

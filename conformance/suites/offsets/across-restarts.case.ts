@@ -33,6 +33,9 @@ export default defineCase({
   minEvidence: { asked: 2, fenced: 1 },
 
   async run(context) {
+    // Restart the leader twice without an append in between, which leaves a leader epoch without records.
+    // OffsetForLeaderEpoch must return the right end for each epoch, and requests with an old epoch are
+    // fenced.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -91,7 +94,7 @@ export default defineCase({
   },
 });
 
-/** After a restart there is an epoch below that of the leader. */
+/** Sends requests with the epoch before the leader's, which exists only after a restart. */
 async function expectFenced({ client, expect, evidence }: CaseContext, topic: string, current: number) {
   const before = { currentLeaderEpoch: current - 1 };
   const listed = await client.listOffset(topic, 0, offsetSpec.latest, before);

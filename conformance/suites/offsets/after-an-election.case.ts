@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Elect a leader that has an uncommitted record, so its high watermark is below the start of its epoch.
+    // ListOffsets for the latest offset must fail until the followers have caught up.
     const { client, cluster, expect, topicName, eachExample, untestable } = context;
     const replicas = cluster.nodes.slice(0, 3);
     const [old, next, last] = replicas as [number, number, number];
@@ -23,7 +25,7 @@ export default defineCase({
     await untilInSync(client, topic, replicas);
     await client.store(topic, 0, await aBatch(client));
 
-    // One replica is away from here on, so the high watermark stays where it is (ISR-005).
+    // From here on the ISR is below min.insync.replicas, so the high watermark stays where it is (ISR-005).
     await cluster.stop(last, 'clean');
     await untilInSync(client, topic, [old, next]);
     await storeAtLeader(client, topic, 1);

@@ -10,6 +10,8 @@ export default defineCase({
   minEvidence: { compared: 4 },
 
   async run({ client, expect, axis, evidence, topicName, eachExample }) {
+    // In an empty and in a filled log, the latest and earliest offsets from ListOffsets must agree with the
+    // bounds that Fetch reports.
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);

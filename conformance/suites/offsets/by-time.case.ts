@@ -24,6 +24,8 @@ export default defineCase({
   minEvidence: { lookups: 30 },
 
   async run({ client, expect, axis, evidence, topicName, eachExample }) {
+    // Look up the time of each record, and the milliseconds before and after it. The result must be the
+    // lowest offset whose timestamp is at least that time.
     const topic = topicName();
     await client.createTopic(topic);
     const version = versionAt(client, 'ListOffsets', axis.version);
@@ -37,7 +39,7 @@ export default defineCase({
       1n,
       ...all.flatMap((timestamp) => [timestamp - 1n, timestamp, timestamp + 1n]),
     ]);
-    // A broker that finds these batches by their times has the mechanism, even if it is not exact.
+    // If these two rough lookups work, a failure below must not be reported as a missing feature.
     const offsetAt = async (time: bigint): Promise<bigint> =>
       (await client.listOffset(topic, 0, time, { version })).offset;
     const newest = all.reduce((most, each) => (each > most ? each : most));

@@ -11,6 +11,7 @@ export default defineCase({
   axes: { version: { api: 'OffsetForLeaderEpoch', from: 1 } },
 
   async run({ client, expect, axis, topicName, eachExample }) {
+    // The current leader epoch ends at the log end offset. An unknown epoch has the end offset -1.
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
@@ -27,6 +28,7 @@ export default defineCase({
       const found = await endOfEpoch(client, version, { topic, leaderEpoch: unknown });
       const what = `the end of epoch ${unknown} at leader epoch ${epoch}`;
       const none = { errorCode: NONE, epoch: -1, endOffset: -1n };
+      // OLE-004 allows any epoch beside that offset. The stricter OLE-008 demands -1 there too.
       if (unknown === -1 || expect('OLE-004', found, what).equals({ ...none, epoch: found.epoch }).passed)
         expect('OLE-008.2', found, what).equals(none);
     });

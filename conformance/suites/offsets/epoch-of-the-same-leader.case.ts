@@ -13,6 +13,8 @@ export default defineCase({
   apis: { OffsetForLeaderEpoch: 2, ListOffsets: 4, Metadata: 7, AlterPartitionReassignments: 0 },
 
   async run({ client, cluster, expect, topicName, untestable }) {
+    // Remove a follower by a reassignment, which starts a new epoch under the same leader. The new epoch must
+    // be known before it has records, and the former one must end where the new one begins.
     const replicas = cluster.nodes.slice(0, 2);
     const topic = topicName();
     await client.createTopic(topic, { replicas });

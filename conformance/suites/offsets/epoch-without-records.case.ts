@@ -17,6 +17,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Store two records, and begin two more leader epochs without an append. Every epoch then ends at
+    // offset 2.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });

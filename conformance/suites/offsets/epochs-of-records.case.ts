@@ -13,6 +13,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run({ client, cluster, expect, topicName, eachExample }) {
+    // Write two records in each of three leader epochs. ListOffsets must return the epoch of the record that
+    // it finds, not the current one.
     const topic = topicName();
     await client.createTopic(topic);
     const first = (await wallClock(client)) - 1_000n;

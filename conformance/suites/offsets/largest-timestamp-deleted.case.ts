@@ -12,6 +12,8 @@ export default defineCase({
   axes: { version: ['lowest', 'highest'] },
 
   async run({ client, expect, axis, topicName }) {
+    // Delete the record with the largest timestamp (offset 1), and ask ListOffsets for the largest timestamp.
+    // The specification allows the deleted record or the newest remaining one, whose offset is `newestLeft`.
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'message.timestamp.type': 'CreateTime' } });
     const version = versionAt(client, 'ListOffsets', axis.version, 7);

@@ -6,8 +6,8 @@ import { type Codec, codecs } from '../../testkit/records/batches.ts';
 import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
 /**
- * Batches of seconds before now, and the offset of the first record that carries the largest timestamp so
- * far.
+ * One batch for each step: the ages of its records in seconds, and then the offset of the first record with
+ * the largest timestamp in the log.
  */
 const steps: readonly { readonly agesS: readonly number[]; readonly largestAt: bigint }[] = [
   { agesS: [90, 70, 80], largestAt: 1n },

@@ -10,6 +10,8 @@ export default defineCase({
   axes: { version: { api: 'ListOffsets', from: 4 } },
 
   async run({ client, expect, axis, topicName, eachExample }) {
+    // ListOffsets accepts the leader's epoch or -1 as current_leader_epoch, and refuses a later or an earlier
+    // one.
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);

@@ -30,6 +30,8 @@ export default defineCase({
   minEvidence: { refused: 3 },
 
   async run(context) {
+    // Ask for a special timestamp, such as -3 for the largest one, beside an ordinary lookup of another
+    // partition. A version that does not define it must refuse it, and still answer the other lookup.
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     const { others } = await createWithOneLeader(context, topic, 2);

@@ -9,6 +9,8 @@ export default defineCase({
   axes: { version: fewVersions },
 
   async run({ client, expect, axis, topicName }) {
+    // Name partition 0 twice and partition 1 once in a ListOffsets request. Only partition 0 gets
+    // INVALID_REQUEST (42).
     const name = topicName();
     await client.createTopic(name, { partitions: 2 });
     const version = versionAt(client, 'ListOffsets', axis.version);

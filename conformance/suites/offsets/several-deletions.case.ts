@@ -21,6 +21,9 @@ export default defineCase({
   apis: { DeleteRecords: 0 },
 
   async run(context) {
+    // Send one DeleteRecords for all partitions of a leader. Each has a different number of records
+    // (`count`), and keeps only its last one. The partition with three records is asked for an offset beyond
+    // its end, and must stay as it is.
     const { client, expect } = context;
     const version = client.version('DeleteRecords');
     await context.eachExample(await filledTopics(context), async (places) => {

@@ -19,6 +19,8 @@ export default defineCase({
   axes: { version: { api: 'OffsetForLeaderEpoch', from: 3 } },
 
   async run(context) {
+    // Send one OffsetForLeaderEpoch for all partitions of a leader. Each has a different number of records
+    // (`count`), so a result that belongs to another partition is noticed.
     const { client, expect, axis } = context;
     await context.eachExample(await filledTopics(context), async (places) => {
       const epochs = new Map<Place, number>();

@@ -21,6 +21,9 @@ export default defineCase({
   axes: { version: fewVersions },
 
   async run(context) {
+    // Send one ListOffsets for all partitions of a leader. Each has a different number of records (`count`),
+    // so a result that belongs to another partition is noticed. One asks for the earliest offset, the others
+    // for the latest.
     const { client, expect, axis } = context;
     const version = versionAt(client, 'ListOffsets', axis.version);
     const body = listOffsetsBody(version, { topic: '', partition: 0, timestamp: offsetSpec.latest });

@@ -6,7 +6,11 @@ interface EpochEnd {
   readonly endOffset: unknown;
 }
 
-/** Checks the response for an epoch without records. `earlier` is the last epoch before it that has some. */
+/**
+ * Checks the OffsetForLeaderEpoch result for an epoch without records. `earlier` is the last epoch before it
+ * that has records, and gives the end offset. OLE-002 allows either epoch in the result, and the stricter
+ * OLE-008 only the earlier one.
+ */
 export function expectEndOfSkippedEpoch(
   expect: Expect<'OLE-002' | 'OLE-008'>,
   found: EpochEnd,

@@ -12,6 +12,8 @@ export default defineCase({
   axes: { version: { api: 'ListOffsets', from: 8 } },
 
   async run({ client, expect, axis, topicName }) {
+    // Without tiered storage, the earliest local offset (-4) is the earliest offset (-2), and the latest
+    // tiered offset (-5) is -1.
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);

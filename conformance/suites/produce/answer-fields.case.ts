@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { answered: 2 },
 
   async run({ client, expect, axis, evidence, topicName }) {
+    // Produce twice. The log append time in the response is -1 with CreateTime and the broker's time with
+    // LogAppendTime. From version 5 on the response also has the log start offset.
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'message.timestamp.type': String(axis.type) } });
     const version = Number(axis.version);

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { refused: 4 },
 
   async run(context) {
+    // Send a batch that is cut at several points, and one whose length field is below the minimum of 14. Each
+    // must be refused.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

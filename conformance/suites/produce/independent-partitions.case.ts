@@ -14,17 +14,19 @@ export default defineCase({
   minEvidence: { appended: 2, refused: 1 },
 
   async run(context) {
+    // One request has two valid batches, one with a wrong checksum and one for an unknown partition. The
+    // valid ones must be appended. A second request does the same with an unknown and a known topic.
     const { client, expect, axis, evidence, topicName, eachExample } = context;
     const topic = topicName();
     const { topicId, others } = await createWithOneLeader(context, topic, 3);
-    const [second = 1, third = 2] = others;
+    const [damagedPartition = 1, goodPartition = 2] = others;
     const version = Number(axis.version);
     const good = batch(records(2, await wallClock(client)));
     const bad = flipBit(good, good.length - 1, 3);
     const partitionData = [
       { index: 0, records: good },
-      { index: second, records: bad },
-      { index: third, records: good },
+      { index: damagedPartition, records: bad },
+      { index: goodPartition, records: good },
       { index: unknownPartition, records: good },
     ];
     const named = version >= 13 ? { topicId } : { name: topic };
@@ -43,17 +45,17 @@ export default defineCase({
         'PRD-008.1',
         partitions.map(({ index }) => Number(index)).sort((a, b) => a - b),
         'partitions in the response',
-      ).equals([0, second, third, unknownPartition]);
-      for (const index of [0, third])
+      ).equals([0, damagedPartition, goodPartition, unknownPartition]);
+      for (const index of [0, goodPartition])
         expect('PRD-008.2', codes.get(index), `error code of good partition ${index}`).isError('NONE');
-      const refused = [second, unknownPartition].filter((index) => codes.get(index) !== 0);
+      const refused = [damagedPartition, unknownPartition].filter((index) => codes.get(index) !== 0);
       evidence('refused', refused.length);
       await eachExample(
         [
           [0, 2n],
           // PRD-010 decides whether a wrong checksum is refused.
-          [second, refused.includes(second) ? 0n : 2n],
-          [third, 2n],
+          [damagedPartition, refused.includes(damagedPartition) ? 0n : 2n],
+          [goodPartition, 2n],
         ] as const,
         async ([partition, end]) => {
           expect(
@@ -64,7 +66,7 @@ export default defineCase({
           ).equals(end);
         },
       );
-      evidence('appended', [0, third].filter((index) => codes.get(index) === 0).length);
+      evidence('appended', [0, goodPartition].filter((index) => codes.get(index) === 0).length);
     });
 
     const unknown = version >= 13 ? { topicId: 'S6fzKX5hQ0eYdGkzcnV0dw' } : { name: topicName('missing') };

@@ -20,6 +20,8 @@ export default defineCase({
   minEvidence: { hints: 1 },
 
   async run(context) {
+    // Send Produce to each broker that does not lead the partition. With NOT_LEADER_OR_FOLLOWER it must name
+    // the current leader, as Metadata does.
     const { client, cluster, axis, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();

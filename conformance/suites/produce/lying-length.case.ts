@@ -11,10 +11,12 @@ export default defineCase({
   minEvidence: { refused: 11 },
 
   async run(context) {
+    // Send a valid batch with wrong values in its length field. Each must be refused.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const content = records(2, await wallClock(client));
+    // The length counts the bytes after the base offset (8) and the length field (4).
     const correct = batch(content).length - 12;
     await context.eachExample([...lies, correct + 1], async (length) => {
       const bytes = batch(content, { batchLength: length });

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { read: 10 },
 
   async run({ client, expect, axis, evidence, topicName }) {
+    // After each acknowledged write, a Fetch on another connection must find the records at the returned
+    // offset at once.
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);

@@ -10,6 +10,8 @@ export default defineCase({
   minEvidence: { appended: 1 },
 
   async run({ client, expect, evidence, axis, topicName }) {
+    // Send two batches for one partition in one request. There is one result, and only the second batch is
+    // stored.
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);

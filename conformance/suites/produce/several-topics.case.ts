@@ -10,6 +10,8 @@ export default defineCase({
   axes: { version: { api: 'Produce', from: 7 } },
 
   async run(context) {
+    // Send one Produce for all partitions of a leader. Each already has a different number of records
+    // (`count`), so a base offset or a batch that belongs to another partition is noticed.
     const { client, expect, axis } = context;
     const version = Number(axis.version);
     const topic = version >= 13 ? 'topicId' : 'name';

@@ -4,10 +4,12 @@ import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, records } from '../../testkit/records/batches.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 
+/** The records for partition 0 (by default a valid batch) and for partition 1, whose batch is faulty. */
 interface Row {
   readonly first?: Uint8Array;
   readonly second: Uint8Array;
   readonly transactionalId?: string;
+  /** Whether the fault makes the broker refuse both partitions. */
   readonly failsAll: boolean;
 }
 
@@ -43,6 +45,8 @@ export default defineCase({
   since: '3.9',
 
   async run({ client, cluster, expect, topicName, eachExample }) {
+    // Produce to two partitions, with a fault in the second. Some faults fail the whole request, and others
+    // only that partition. A partition is appended to exactly if it gets no error.
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2, replicas: [cluster.nodes[0]!] });
     const now = await wallClock(client);
