@@ -9,6 +9,8 @@ export default defineCase({
   minEvidence: { answers: 3 },
 
   async run({ client, expect, evidence, topicName }) {
+    // Send a Fetch that waits, and then two quick requests on the same connection. The responses must keep
+    // that order.
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Fetch', 12);

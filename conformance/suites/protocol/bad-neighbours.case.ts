@@ -15,7 +15,7 @@ const arrays = [
   ['CreateTopics', 'topics', 4],
   ['DescribeConfigs', 'resources', 3],
 ] as const;
-/** One for each round. */
+/** The invalid array length of each round. */
 const lengths = [-2, -(2 ** 31), 1_000];
 
 function withLength(api: string, version: number, array: string, length: number): Uint8Array {
@@ -33,6 +33,8 @@ export default defineCase({
   minEvidence: { connections: 20 },
 
   async run({ client, expect, evidence, random, axis, eachExample }) {
+    // Other connections send random bytes, unfinished frames and impossible array lengths. After each, a
+    // healthy connection must still get a response.
     const healthy = await client.connect();
     for (let i = 0; i < 20; i++) {
       const bad = await client.connect();

@@ -10,6 +10,8 @@ export default defineCase({
   apis: groupApis,
 
   async run(context) {
+    // Join a group and heartbeat, first with a plain client id and then with one outside ASCII. Both must
+    // work.
     const { client, expect } = context;
     const header = { clientId: beyondAscii('ktck') };
     const reply = await client.tryRequest('Metadata', client.version('Metadata'), { topics: [] }, header);

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { bytesOf, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
+/** The bytes of each client id in the request header, with its 16-bit length. */
 const ids: Readonly<Record<string, readonly number[]>> = {
   null: [0xff, 0xff],
   empty: [0, 0],
@@ -20,6 +21,8 @@ export default defineCase({
   minEvidence: { answered: 1 },
 
   async run({ client, expect, evidence, axis }) {
+    // Send ApiVersions with an unusual client id. A null, empty or non-ASCII one must be answered; for the
+    // others the broker may also close the connection, but must not hang.
     const version = Number(axis.version);
     const usual = plainPayload('ApiVersions', version, { clientId: '' });
     const payload = bytesOf(usual.slice(0, 8), ids[String(axis.clientId)]!, usual.slice(10));

@@ -1,4 +1,7 @@
-/** Sends the entries of a list alone and in one request, and compares their results and effects. */
+/**
+ * Checks that the entries of a request, such as its topics or partitions, do not affect each other. It sends
+ * each entry alone and then all in one request, and expects the same results and effects.
+ */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
@@ -8,9 +11,12 @@ import { requireSettled } from '../../testkit/cluster/expected-response.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { Entries, EntryList } from './entry-lists.ts';
 
+/** The fields of a response that say which entry a result belongs to. */
 const identifying =
   /^(name|key|topic|(topic|resource)Name|(group|groupInstance|transactional)Id|index|partition(Id|Index)?)$/;
-/** Ids, times and leaders may differ between two requests. */
+/**
+ * The fields that are compared. Ids, times and leaders are not, because they may differ between two requests.
+ */
 const compared =
   /^(errorCode|(base|end|committed)?[oO]ffset|(high|low)Watermark|numPartitions|value|metadata|isFutureKey|(group|transaction)State)$/;
 
@@ -47,6 +53,8 @@ export async function compareEntries(
       kind: 'inapplicable',
       reason: `the subject does not offer ${api} v${versions[0]}`,
     });
+  // `first` is for the single requests, and `second` for the combined one. They have their own topics and
+  // groups if the request changes them.
   const first = await prepare(context, (suffix) => topicName(`a-${suffix}`));
   const second = changes ? await prepare(context, (suffix) => topicName(`b-${suffix}`)) : first;
   const shown = ({ partitions }: Entries, responses: readonly Tree[]): string[] =>
@@ -54,6 +62,7 @@ export async function compareEntries(
       ...new Set(
         responses
           .flatMap((each) => resultsIn(each, partitions))
+          // Removes the prefix of each name, in which the two sets differ.
           .map((line) => line.replace(/\S*independent-(entries|acls)-([ab]-)?/g, '')),
       ),
     ].sort();

@@ -1,4 +1,8 @@
-/** Checks that a field of a whole request has the same effect on several entries as on each alone. */
+/**
+ * Some fields apply to a whole request, such as `validateOnly`. This checks that such a field has the same
+ * effect on several entries (topics, partitions) as on each alone. A `FieldState` describes one API: its
+ * fields, and how to prepare a cluster in which they matter.
+ */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
@@ -45,6 +49,7 @@ async function settledResults(
   { api, versions, shownIn = [], lastingError }: FieldState,
   requests: readonly Tree[],
 ): Promise<string[] | undefined> {
+  // These errors are retriable, but here they are the expected result.
   const lasting: unknown[] = [UNSTABLE_OFFSET_COMMIT, lastingError];
   const transient = { has: (code: unknown) => protocolRetriableErrors.has(code) && !lasting.includes(code) };
 

@@ -42,6 +42,10 @@ export const textSpellings: Spellings = {
   },
 };
 
+/**
+ * Uses something that the broker keeps by name as a store of numbers, such as the committed offset of a
+ * group.
+ */
 export interface NamedValues {
   /** Stores a small positive number. Returns `false` if the broker refuses the name. */
   write(name: string, value: number): Promise<boolean>;
@@ -50,6 +54,7 @@ export interface NamedValues {
   readonly remove?: ((name: string) => Promise<unknown>) | undefined;
 }
 
+/** One kind of name, such as group ids: the spellings to try, and how to store a value under it. */
 export interface KindOfName {
   readonly spellings: Spellings;
   readonly apis: Readonly<Record<string, number>>;
@@ -89,6 +94,9 @@ async function confusionOf(
   return (await read(original)) === originalValue ? undefined : 'the deletion of one name deletes the other';
 }
 
+/**
+ * Stores a value under the original name, and expects that no similar spelling reads, changes or deletes it.
+ */
 export async function compareNames(context: CaseContext, noun: string, kind: KindOfName): Promise<void> {
   const { client, cluster, expect, noteGap, topicName, untestable } = context;
   const { spellings } = kind;

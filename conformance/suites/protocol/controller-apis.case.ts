@@ -25,6 +25,8 @@ export default defineCase({
   minEvidence: { closed: 1 },
 
   async run({ client, expect, evidence, axis }) {
+    // A broker must not advertise this controller API, and must close the connection on a request with its
+    // key.
     const key = apiKeys[axis.api as (typeof names)[number]];
     const advertised = (await client.call('ApiVersions', 0, {})).apiKeys;
     const entry = advertised.find((row) => row.apiKey === key);

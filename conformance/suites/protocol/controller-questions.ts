@@ -1,10 +1,11 @@
-/** Questions to one controller, in the newest version that it serves. */
+/** Sends requests to one controller, and checks the fields of its responses. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { type ControllerConnection, metadataTopic } from '../../testkit/cluster/controllers.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { inVersion, type Question, valuesAt } from './response-fields.ts';
 
+/** The body of a DescribeQuorum request. */
 export const metadataLog = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
 
 /** Host and port that the leader gives for itself in DescribeQuorum. */
@@ -14,6 +15,10 @@ export async function addressOf(leader: ControllerConnection): Promise<[host: Va
   return [valuesAt(own, 'nodes.listeners.host'), valuesAt(own, 'nodes.listeners.port')];
 }
 
+/**
+ * Sends `question.body` in the controller's newest version, checks `question.expected`, and returns the
+ * response.
+ */
 export async function askController(
   context: CaseContext,
   requirement: RequirementId,

@@ -7,6 +7,7 @@ import {
   sendAlone,
 } from '../../testkit/cluster/raw-requests.ts';
 
+/** Array lengths as an int32 (classic), and as the varint of length + 1 (compact). */
 const counts: Readonly<Record<string, { classic: readonly number[]; compact: readonly number[] }>> = {
   'one more than fits': { classic: [0, 0, 0, 200], compact: [0xc9, 0x01] },
   'a million': { classic: [0, 0x0f, 0x42, 0x40], compact: [0xc1, 0x84, 0x3d] },
@@ -21,6 +22,8 @@ export default defineCase({
   minEvidence: { refused: 1 },
 
   async run({ client, expect, evidence, axis }) {
+    // Replace the length of the topics array in a Metadata request by one that the frame cannot hold. The
+    // broker must reject the request and keep serving others.
     const version = Number(axis.version);
     const flexible = version >= 9;
     const whole = plainPayload('Metadata', version);

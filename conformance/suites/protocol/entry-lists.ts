@@ -1,7 +1,8 @@
 /**
- * For each API with a list: entries that are in different states, and the request for some of them.
- * For quotas, credentials and markers, QTA-026, AUN-018, AUN-020 and MARK-014 state the result of each entry,
- * and their cases mix them.
+ * The data of the case `protocol/independent-entries`, which sends the entries of a request (topics,
+ * partitions, groups) alone and together, and expects the same results. For each API this file prepares
+ * entries with different outcomes, some of them errors. Quotas, credentials and markers are absent, because
+ * the cases of QTA-026, AUN-018, AUN-020 and MARK-014 mix such entries.
  */
 
 import type { CaseContext } from '../../case.ts';
@@ -38,7 +39,7 @@ export interface EntryList {
   readonly changes?: boolean;
   /** The list of the response whose results are identified only by their position. */
   readonly unnamedResults?: string;
-  /** All its names begin with `name(…)`. */
+  /** Creates the topics or groups that the entries refer to. `name` makes their names. */
   prepare(context: CaseContext, name: (suffix: string) => string): Promise<Entries>;
 }
 
@@ -121,13 +122,14 @@ const committedIn = async (
     topics: [{ name, partitionIndexes }],
   });
 
-/** The metadata of the second one is too large. */
+/** Offset commits, of which that for partition 1 has too much metadata. */
 const commitEntries = [0, 1, unknownPartition, 2].map((partitionIndex) => ({
   partitionIndex,
   committedOffset: BigInt(10 + partitionIndex),
   committedMetadata: 'm'.repeat(partitionIndex === 1 ? 5_000 : partitionIndex),
 }));
 
+/** The entries set retention.ms of the topics of `ofTopics`, the first one to an invalid value. */
 const alteration = (more: Tree): Prepare =>
   ofTopics(
     (resourceName, at) => ({

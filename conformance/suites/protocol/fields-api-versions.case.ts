@@ -8,6 +8,7 @@ export default defineCase({
   checks: ['META-003'],
 
   async run(context) {
+    // On a new connection, each version of ApiVersions must list all APIs that the first response has listed.
     const known = apis.filter(({ name }) => context.client.versions(name)).map(({ key }) => key);
     await inEachVersion(context, 'META-003', 'ApiVersions', {
       via: await context.client.connect(context.cluster.nodes[0]),

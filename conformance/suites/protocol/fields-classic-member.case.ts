@@ -14,6 +14,9 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 0 },
 
   async run(context) {
+    // Take one static member through JoinGroup, SyncGroup, DescribeGroups and LeaveGroup, and check the
+    // fields of each response. A path stands for its values in all entries; `only` lists the permitted
+    // values.
     const { client, untestable } = context;
     const group = await findGroup(context);
     const member = await group.member({ instanceId });
@@ -43,7 +46,8 @@ export default defineCase({
       expected: { 'groups.errorCode': [NONE] },
     });
 
-    // What only informs comes last, because a difference ends the case.
+    // The descriptive fields of DescribeGroups are read now but checked last, because a difference ends the
+    // case.
     const described = await group.describe();
     const leaving = { groupId: group.id, members: [{ memberId: member.id, groupInstanceId: instanceId }] };
     const leaveGroup = ['LeaveGroup', client.version('LeaveGroup')] as const;

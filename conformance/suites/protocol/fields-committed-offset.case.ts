@@ -20,6 +20,7 @@ export default defineCase({
   apis: offsetApis,
 
   async run(context) {
+    // Commit one offset, and expect its topic, partition, metadata and epoch in every version of OffsetFetch.
     const { client, topicName } = context;
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { partitions: 2, mayHaveMore: true });

@@ -19,6 +19,7 @@ export default defineCase({
   apis: { DescribeConfigs: 3 },
 
   async run(context) {
+    // DescribeConfigs must give each of these configurations its type, or "unknown".
     const topic = context.topicName();
     await context.client.createTopic(topic);
     await context.eachExample(Object.entries(types), async ([name, type]) => {

@@ -16,6 +16,9 @@ export default defineCase({
   apis: { ...consumerApis, ConsumerGroupDescribe: 0, ListGroups: 5 },
 
   async run(context) {
+    // One member joins a consumer group, and the case checks how the group is described. Descriptive fields
+    // may be empty but not wrong (RSP-027), and should be filled in (RSP-007). `only` lists the permitted
+    // values.
     const { client } = context;
     const [topic, member] = await openOnTopic(context, 1, 1, { instanceId: 'instance-1', assignor: 'range' });
     const { id, groupId } = member!;

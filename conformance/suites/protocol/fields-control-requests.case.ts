@@ -11,6 +11,8 @@ export default defineCase({
   until: '4.0',
 
   async run(context) {
+    // Pose as the controller in ZooKeeper mode, and send requests that change nothing. In every version the
+    // response must name the topic and partition of the request. Each body has the fields of all versions.
     const { client, topicName } = context;
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { partitions: 2 });

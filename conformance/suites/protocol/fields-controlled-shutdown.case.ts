@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake broker asks for a controlled shutdown while it leads a partition that no other broker can take
+    // over. The response must name that partition.
     const { client, topicName } = context;
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, brokerId);

@@ -11,6 +11,8 @@ export default defineCase({
   axes: { version: { api: 'CreateTopics', from: 5 } },
 
   async run(context) {
+    // Create a topic with its own retention.ms. The response must describe the topic and its configurations
+    // as DescribeConfigs does afterwards.
     const { client, axis, topicName, untestable } = context;
     const version = Number(axis.version);
     const name = topicName();

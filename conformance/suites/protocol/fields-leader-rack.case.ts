@@ -11,6 +11,8 @@ export default defineCase({
   apis: { Produce: 10, Fetch: 16 },
 
   async run(context) {
+    // Send Produce and Fetch to a follower. If its errors name the leader, they must have the rack that
+    // Metadata gives.
     const { client, cluster, topicName } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = topicName();

@@ -11,7 +11,7 @@ interface Setup {
   readonly bytes: Uint8Array;
 }
 
-/** Not the first, so that a broker that always answers 0 is noticed, and one that does not exist. */
+/** Partition 1 exposes a broker that always answers with 0, and partition 7 does not exist. */
 const partitions = [1, 7];
 const timeoutMs = 30_000;
 const byIndex = (topic: string, partition: number): Question['expected'] => ({
@@ -19,7 +19,10 @@ const byIndex = (topic: string, partition: number): Question['expected'] => ({
   'topics.partitions.partitionIndex': [partition],
 });
 
-/** Whether a request is carried out does not matter here: a refusal names its partition too. */
+/**
+ * For each API a request about one partition, and the fields of the response that must name it. Whether the
+ * request succeeds does not matter, because a refusal names its partition too.
+ */
 const questions: Readonly<Record<string, (setup: Setup) => Question>> = {
   Produce: ({ topic, topicId, bytes, partition }) => ({
     from: 3,

@@ -5,9 +5,13 @@ import type { Tree } from '../../wire/tree.ts';
 import { inEachVersion, only } from './response-fields.ts';
 
 const timeoutMs = 30_000;
+/** The first version with an error code, for the APIs that began without one. */
 const firstWithCode: Readonly<Record<string, number>> = { DescribeLogDirs: 3, ElectLeaders: 1 };
 
-/** For each API a valid request, and the error codes of its response. */
+/**
+ * For each API a valid request, followed by the paths of the error codes in its response, which must all be
+ * NONE.
+ */
 const questions: Readonly<Record<string, (topic: string) => readonly [Tree, ...string[]]>> = {
   ApiVersions: () => [{ clientSoftwareName: 'ktck', clientSoftwareVersion: '1' }, 'errorCode'],
   Metadata: (name) => [

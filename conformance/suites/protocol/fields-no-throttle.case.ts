@@ -22,6 +22,7 @@ export default defineCase({
   apis: { Metadata: 3 },
 
   async run(context) {
+    // No quota is set, so the throttle time must be 0 in every version of these responses.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -13,6 +13,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // A fake broker that leads a partition sends a heartbeat and shrinks the ISR. The controller's responses
+    // must say that it has caught up, name the partition, and show it as recovered.
     const { client, cluster, topicName } = context;
     const leader = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();

@@ -10,6 +10,8 @@ export default defineCase({
   apis: { ...transactionApis, DescribeTransactions: 0, ListTransactions: 0 },
 
   async run(context) {
+    // Open a transaction, and check its id, producer, state and start time in DescribeTransactions and
+    // ListTransactions. The start time may be -1 (RSP-028), but should be the real one (RSP-008).
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

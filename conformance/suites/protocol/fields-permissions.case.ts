@@ -11,6 +11,8 @@ export default defineCase({
   apis: { ...aclApis, Metadata: 8, DescribeTopicPartitions: 0 },
 
   async run(context) {
+    // Valid requests about ACLs and credentials must have no error code. DescribeTopicPartitions must give
+    // the same authorized operations as Metadata, or omit them (the minimum int32).
     const { client, topicName } = context;
     const name = topicName();
     await client.createTopic(name);

@@ -13,6 +13,8 @@ export default defineCase({
   apis: { DescribeConfigs: 0 },
 
   async run(context) {
+    // Describe a topic. No configuration with a visible value may be marked as sensitive, and retention.ms
+    // must not be marked as read-only if the case could change it.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

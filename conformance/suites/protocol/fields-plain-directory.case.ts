@@ -8,6 +8,8 @@ export default defineCase({
   apis: { DescribeLogDirs: 0 },
 
   async run(context) {
+    // A new replica is not moving, has no lag, and its directory is not cordoned. DescribeLogDirs must say
+    // so.
     const topic = context.topicName();
     await context.client.createTopic(topic);
     await inEachVersion(context, 'RSP-017', 'DescribeLogDirs', {

@@ -18,6 +18,7 @@ export default defineCase({
   apis: { Metadata: 5 },
 
   async run(context) {
+    // A new topic is not internal, and has no offline replicas and no eligible leader replicas.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

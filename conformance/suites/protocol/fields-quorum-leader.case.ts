@@ -28,6 +28,8 @@ export default defineCase({
   config: patient,
 
   async run(context) {
+    // Send the quorum leader requests with an old epoch. Each refusal must name the partition, the leader,
+    // its epoch and its address.
     const quorum = await untilLed(context);
     const { leader, epoch } = quorum;
     const [sender] = followersOf(context, quorum);

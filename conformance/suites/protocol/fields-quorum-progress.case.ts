@@ -35,6 +35,9 @@ export default defineCase({
   config: patient,
 
   async run(context) {
+    // Once the quorum is idle, DescribeQuorum must show the voters and a broker at the high watermark, with
+    // recent times. A fake observer that has fetched from offset 0 must appear with that offset and its
+    // directory id.
     const { client, cluster, expect } = context;
     const { leader, epoch } = await untilLed(context);
     const controller = await ControllerConnection.open(context, leader);

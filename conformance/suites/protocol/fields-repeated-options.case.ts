@@ -8,6 +8,8 @@ export default defineCase({
   apis: { DescribeCluster: 1 },
 
   async run(context) {
+    // These responses repeat an option of the request: the endpoint type (1 for brokers), and whether the
+    // replication factor may change.
     await inEachVersion(context, 'RSP-020', 'DescribeCluster', { body: {}, expected: { endpointType: [1] } });
     if (!context.client.versions('AlterPartitionReassignments')) return;
     // Apache Kafka answers a request without topics with the default.

@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, DescribeGroups: 0 },
 
   async run(context) {
+    // A static member joins twice with different client ids. DescribeGroups may show either one or none, but
+    // no other.
     const { client, untestable } = context;
     const group = await findGroup(context);
     for (const clientId of ['first', 'second']) {

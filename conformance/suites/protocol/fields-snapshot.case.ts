@@ -18,6 +18,8 @@ export default defineCase({
   config: { 'metadata.log.max.record.bytes.between.snapshots': '2000' },
 
   async run(context) {
+    // Create topics so that the controller writes a snapshot, and fetch a chunk from position 10. The
+    // response must repeat the snapshot id and the position, and name the leader.
     const { client, topicName, untestable } = context;
     for (let count = 0; count < topics; count++) await client.createTopic(topicName(String(count)));
     const { leader, epoch: currentLeaderEpoch } = await untilLed(context);

@@ -19,6 +19,8 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // Create a delegation token with a renewer, describe it and expire it. The responses must agree on its
+    // owner, requester, renewer and times.
     const { client, security, untestable } = context;
     const [owner, renewer] = [await security.user(), await security.user()];
     const [name, renewerName] = [principalOf(owner).principalName!, principalOf(renewer).principalName!];

@@ -11,6 +11,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Commit an offset under a plain group id and under one outside ASCII. Both must survive a restart of
+    // their coordinators.
     const { client, cluster, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -10,6 +10,7 @@ import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.t
 import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 import { compareIds, coordinatorOf, type IdChecks } from './unusual-ids.ts';
 
+/** One way to use a group. Its steps run with a plain group id, and then with one outside ASCII. */
 interface Use {
   readonly apis: Readonly<Record<string, number>>;
   steps(context: CaseContext, topic: string, groupId: string, checks: IdChecks): Promise<void>;

@@ -10,6 +10,8 @@ export default defineCase({
   axes: { length: ['80000000', 'ffffffff', 'fffffffe', '7fffffff', '47455420'] },
 
   async run({ client, expect, enforces, axis }) {
+    // Send only the four bytes of a frame length that is negative or too large; 47455420 is "GET " of an HTTP
+    // client. The broker must close this connection and keep serving others.
     const healthy = await client.connect();
     const connection = await client.connect();
     await connection.sendBytes(Uint8Array.from(Buffer.from(String(axis.length), 'hex')));

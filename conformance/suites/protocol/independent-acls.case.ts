@@ -1,3 +1,7 @@
+/**
+ * Sends each entry of CreateAcls or DeleteAcls alone, and then all in one request. The results must be the
+ * same.
+ */
 import { defineCase } from '../../case.ts';
 import { type Acl, Acls, aclApis, allow, filterFor } from '../../testkit/security/acls.ts';
 import { compareEntries } from './compare-entries.ts';

@@ -1,3 +1,7 @@
+/**
+ * Sends each entry of a request (a topic, partition or group) alone, and then all in one request. The results
+ * and effects must be the same.
+ */
 import { defineCase } from '../../case.ts';
 import { compareEntries } from './compare-entries.ts';
 import { entryLists } from './entry-lists.ts';

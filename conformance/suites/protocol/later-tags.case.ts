@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { responses: 1 },
 
   async run({ client, expect, axis, evidence, topicName, untestable, eachExample }) {
+    // Ask for an existing and an unknown partition in these versions. No response may contain a tagged field
+    // that only later versions define.
     const api = axis.api as keyof typeof versions;
     const newest = client.version(api);
     const oldest = client.versions(api)!.min;

@@ -25,6 +25,8 @@ export default defineCase({
   minEvidence: { refused: 1 },
 
   async run({ client, expect, evidence, axis }) {
+    // Replace the topics array of a valid request by null: -1 as an int32, or 0 in a flexible version. The
+    // broker must reject it.
     const api = String(axis.api);
     const range = client.versions(api);
     const { at, until } = arrays[api]!;

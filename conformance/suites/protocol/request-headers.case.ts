@@ -15,6 +15,8 @@ export default defineCase({
   axes: { version: { api: 'Metadata', from: 0 } },
 
   async run({ client, expect, axis }) {
+    // Send Metadata with a valid header, with the client id as a compact string, and in flexible versions
+    // without the header's count of tagged fields. Only the first may be accepted.
     const version = Number(axis.version);
     const sound = plainPayload('Metadata', version);
     expect('WIRE-003.1', await sendAlone(client, sound), 'reply to a valid header').isAnswer();

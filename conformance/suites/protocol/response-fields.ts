@@ -27,6 +27,7 @@ export interface Rule {
 
 export type Expected = Readonly<Record<string, readonly Value[] | Rule>>;
 
+/** A request, and the expected fields of its response. `from` and `to` limit its versions. */
 export interface Question {
   readonly body: Tree;
   readonly expected: Expected;
@@ -38,7 +39,7 @@ export interface Question {
   readonly isOnce?: boolean;
 }
 
-/** No value is another than these; there may be none. */
+/** A rule that every value is one of these. It also holds if there is no value. */
 export const only = (...permitted: readonly Value[]): Rule => ({
   because: `only ${permitted.map(String).join(' or ')}`,
   holds: (values) => values.every((value) => permitted.includes(value)),
@@ -74,7 +75,7 @@ export async function inEachVersion(
   );
 }
 
-/** Returns the response. */
+/** Sends the request in one version, checks the expected fields, and returns the response. */
 export async function inVersion(
   context: CaseContext,
   requirement: RequirementId,
@@ -90,7 +91,7 @@ export async function inVersion(
   return answer;
 }
 
-/** The same for a response that the case already has. */
+/** Checks the expected fields of a response that the case already has. */
 export function expectFields(
   { expect }: CaseContext,
   requirement: RequirementId,
@@ -129,6 +130,7 @@ function exactly(wanted: readonly Value[]): Rule {
   };
 }
 
+/** Removes the fields that this version lacks from the body. */
 function fitted(fields: readonly Field[], body: Tree, version: number): Tree {
   const fitValue = (inner: readonly Field[] | undefined, value: Value): Value => {
     if (inner === undefined || value === null) return value;

@@ -1,3 +1,7 @@
+/**
+ * Stores a small number under an id, and expects that similar spellings, such as another letter case, do not
+ * read or change it. Each of `kinds` says how one kind of id can hold a number; 0 means unknown.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';

@@ -1,3 +1,7 @@
+/**
+ * Stores a small number under a name, and expects that similar spellings, such as another letter case, do not
+ * read or change it. The number is a count of ACLs, a quota, or the extra iterations of a SCRAM credential.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { type Acl, Acls, aclApis, allow, filterFor } from '../../testkit/security/acls.ts';

@@ -13,7 +13,10 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { asciiSpellings, compareNames, type NamedValues } from './compare-names.ts';
 
-/** The value of a topic is the number of its records. */
+/**
+ * The case writes a number under a topic name, and expects that similar spellings, such as another letter
+ * case, do not read, change or delete it. The number is the count of records in the topic.
+ */
 async function open({ client, expect, noteGap }: CaseContext): Promise<NamedValues> {
   // Later versions name a topic by its id.
   const version = client.version('Fetch', 12);

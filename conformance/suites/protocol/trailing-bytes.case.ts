@@ -15,15 +15,15 @@ export default defineCase({
     const header = { correlationId: 7, clientId };
     const version = Number(axis.version);
     const sound = encodeRequest('Metadata', version, { topics: [{ name }] }, header);
-    const usual = said(version, await sendAlone(client, sound));
-    const padded = said(version, await sendAlone(client, bytesOf(sound, [1, 2, 3, 4, 5])));
+    const usual = comparable(version, await sendAlone(client, sound));
+    const padded = comparable(version, await sendAlone(client, bytesOf(sound, [1, 2, 3, 4, 5])));
     expect('WIRE-009', padded, 'response to a request followed by five bytes', 'other').equals(usual);
     await client.expectAlive();
   },
 });
 
 /** The response without the fields that may differ between two requests. */
-function said(version: number, reply: RawReply): unknown {
+function comparable(version: number, reply: RawReply): unknown {
   if (reply.kind !== 'frame') return reply.kind;
   const { header, body, end } = decodeResponse('Metadata', version, reply.frame);
   return { header, body: settled(body), rest: reply.frame.length - end };

@@ -7,6 +7,10 @@ import {
   sendAlone,
 } from '../../testkit/cluster/raw-requests.ts';
 
+/**
+ * Damages a valid request whose body begins at the index `body`. `[1, 5, n]` is one tagged field, with tag 5
+ * and size n.
+ */
 type Damage = (whole: Uint8Array, body: number) => Uint8Array;
 
 const damages: Readonly<Record<string, Damage>> = {

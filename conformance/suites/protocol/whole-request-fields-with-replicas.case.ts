@@ -1,3 +1,7 @@
+/**
+ * Varies the fields that apply to a whole request, for the APIs that need several replicas. Each field must
+ * have the same effect on several partitions as on each alone.
+ */
 import { defineCase } from '../../case.ts';
 import { replicaFieldStates } from '../../testkit/requests/replica-field-states.ts';
 import { compareFields } from './compare-fields.ts';

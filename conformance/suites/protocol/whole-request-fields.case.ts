@@ -1,3 +1,7 @@
+/**
+ * Varies the fields that apply to a whole request, such as `validateOnly`. Each must have the same effect on
+ * several topics or partitions as on each alone.
+ */
 import { defineCase } from '../../case.ts';
 import { fieldStates } from '../../testkit/requests/field-states.ts';
 import { compareFields } from './compare-fields.ts';

@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { races: rounds },
 
   async run({ client, expect, evidence, topicName, random, untestable }) {
+    // Append a record at about the moment when a waiting Fetch times out, many times. Each Fetch must get
+    // exactly one response.
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Fetch', 12);

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { appends: 3 },
 
   async run({ client, expect, evidence, topicName }) {
+    // A Fetch waits for almost three batches of bytes. The first two appends must not complete it, and the
+    // third must.
     const topic = topicName();
     await client.createTopic(topic);
     const records = await aBatch(client, new Uint8Array(1_000));

@@ -23,6 +23,9 @@ export default defineCase({
   minEvidence: { refused: 4, removed: 2 },
 
   async run(context) {
+    // Make the voter set dynamic (kraft.version 1). While both followers are paused, the removal of one
+    // cannot commit, and the leader must refuse further changes. Afterwards the leader removes itself, and
+    // the last voter takes over.
     const { client, cluster, expect, evidence } = context;
     const before = await untilLed(context);
     const [first, second] = followersOf(context, before);

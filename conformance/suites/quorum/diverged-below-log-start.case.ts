@@ -8,7 +8,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
 const observer = 99;
-/** Their records fill several snapshots. */
+/** The records of this many topics fill several snapshots. */
 const topics = 8;
 
 export default defineCase({
@@ -25,6 +25,8 @@ export default defineCase({
   minEvidence: { fetches: 3 },
 
   async run(context) {
+    // Wait until the leader has deleted the start of its metadata log, and fetch as replicas whose logs end
+    // or diverge in the deleted part. Each must get a snapshot id and no records.
     const { client, expect, evidence, topicName } = context;
     const { leader, epoch, highWatermark: inEpoch } = await leaderOfLaterEpoch(context);
     for (let topic = 0; topic < topics; topic++)

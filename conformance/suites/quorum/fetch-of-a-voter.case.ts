@@ -18,6 +18,9 @@ export default defineCase({
   minEvidence: { diverging: 3, redirected: 1 },
 
   async run(context) {
+    // Fetch the metadata log as a replica whose log differs from the leader's: it is longer, ends in an older
+    // epoch, or ends in an epoch without records. The leader must say where the logs diverge. A follower must
+    // refuse the Fetch and name the leader.
     const { client, expect, evidence } = context;
     const first = await untilLed(context);
     const { leader, epoch, highWatermark } = await afterEmptyEpoch(context, first);

@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { unacknowledged: 1 },
 
   async run(context) {
+    // Pause both followers, and send the leader CreateTopics. It must resign, and must not acknowledge the
+    // topic.
     const { client, cluster, expect, evidence, topicName } = context;
     const before = await untilLed(context);
     const followers = followersOf(context, before);

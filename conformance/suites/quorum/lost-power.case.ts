@@ -18,6 +18,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Commit many topics, cut the power of all controllers, and start only the two followers. Their new
+    // leader must still have every committed record.
     const { client, cluster, expect, topicName, untestable } = context;
     for (let count = 0; count < topics; count++)
       await client.createTopic(topicName(`${count}-`).padEnd(nameLength, 'x'));
@@ -29,6 +31,7 @@ export default defineCase({
       (await leaderAmong(context, followers)) ?? untestable('the two voters elect no leader');
 
     const atLeader = await FakeVoter.open(context, { id: observer, node: leader });
+    // The response to a Fetch far beyond the log says where the former epoch ends.
     const beyond = {
       currentLeaderEpoch: epoch,
       lastFetchedEpoch: before.epoch,

@@ -15,6 +15,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake voter elects the real controller. The new leader must have no high watermark until a record of
+    // its own epoch is committed. Then the fake voter leads, and tells it to truncate that committed record:
+    // it must exit instead.
     const { client, cluster, expect } = context;
     const voter = await FakeListeningVoter.open(context);
     const begun = await voter.until('BeginQuorumEpoch');

@@ -17,6 +17,9 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Fetch the metadata log as a fake observer. Invalid requests are refused and leave no trace. After valid
+    // ones DescribeQuorum shows the observer's offset, and a time for "caught up" only once it has reached
+    // the end.
     const { client, expect } = context;
     const { leader, epoch, highWatermark } = await untilLed(context);
     const observer = await FakeVoter.open(context, { id: unusedId(context), node: leader });

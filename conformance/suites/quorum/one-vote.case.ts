@@ -10,12 +10,14 @@ export default defineCase({
   checks: ['QUO-055', 'QUO-056'],
   controllers: 3,
   needs: ['pause', 'kill'],
-  // Without records that the controller writes only to show that it is there: the end of the log is known.
+  // The controller writes no NoOpRecords, so the end of the log is known.
   config: { 'metadata.max.idle.interval.ms': '0' },
   destructive: true,
   minEvidence: { granted: 4, refused: 5 },
 
   async run(context) {
+    // Two fake candidates ask one real voter for its vote. It grants one vote in each epoch, only to a log
+    // that is at least as recent as its own, and remembers the vote after a kill.
     const { cluster, expect, evidence } = context;
     const quorum = await quorumAtRest(context);
     const [receiver, second] = followersOf(context, quorum);

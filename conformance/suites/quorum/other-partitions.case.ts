@@ -10,7 +10,7 @@ import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** Each request is one of epoch 0, which could not disturb the quorum. */
+/** A request about the metadata log. It has epoch 0, so it could not disturb the quorum. */
 const ofLog = (partition: Tree): Tree => ({
   topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0, ...partition }] }],
 });
@@ -32,6 +32,7 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Add a second partition or topic to each quorum request. The controller must refuse it.
     const controller = await ControllerConnection.open(context, (await untilLed(context)).leader);
     await context.eachExample(requests, async ([id, api, body, error]) => {
       const [topic = {}] = asList(body.topics);

@@ -36,6 +36,9 @@ export default defineCase({
   needs: ['listen', 'dataDir', 'kill'],
 
   async run(context) {
+    // One real controller shares a quorum with two fake voters, whose fetches and votes the case controls.
+    // The steps take it through leading, losing its majority, elections and a restart. Each step builds on
+    // the last.
     const quorum = await FakeQuorum.open(context);
     await expectStored(context, 'of the only voter', {
       epoch: quorum.epoch,

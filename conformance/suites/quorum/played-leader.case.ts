@@ -1,3 +1,8 @@
+/**
+ * One real controller follows two fake voters, which lead in turn. The case writes the leader's log
+ * (`quorum.log`), sets its high watermark, and watches what the real controller and broker fetch and apply.
+ * Changes of topic settings show which records they have applied.
+ */
 import { NOT_CONTROLLER, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -64,6 +69,7 @@ export default defineCase({
   },
 });
 
+/** The follower copies two records, and applies only the one that is committed. */
 async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
   const { log, node } = quorum;
@@ -114,6 +120,9 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   expect('QUO-086', strays.length, 'Fetch requests at the voter that does not lead').equals(0);
 }
 
+/**
+ * The follower appends only whole, valid batches. Each row ends with the number of records that it must take.
+ */
 async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { log, highWatermark } = quorum;
   const responses: readonly (readonly [string, (one: Uint8Array, two: Uint8Array) => Tree, bigint])[] = [
@@ -138,7 +147,8 @@ async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): P
 }
 
 /**
- * The follower has an epoch that the next leader lacks, and that one has an epoch that the follower lacks.
+ * The follower has an epoch that the next leader lacks, and that leader has an epoch that the follower lacks.
+ * The follower must truncate step by step to the shared offset, and then copy the leader's log.
  */
 async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { cluster, expect } = context;
@@ -180,6 +190,10 @@ async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> 
   await quorum.next(second, 'Fetch', ({ partition }) => partition.highWatermark === log.end.endOffset);
 }
 
+/**
+ * The leader goes silent. After its fetch timeout the follower asks for pre-votes, and follows again when
+ * they are refused.
+ */
 async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, epoch, log } = quorum;
   const [other, leader] = quorum.voters;
@@ -229,8 +243,8 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
 }
 
 /**
- * The fake leader completes one metadata transaction, and the real controller is elected in the middle of
- * the next.
+ * The fake leader completes one metadata transaction, and the real controller is elected in the middle of the
+ * next. It must abort that one, and the broker must never apply it.
  */
 async function leaveTransactionOpen(
   { client, expect, topicName }: CaseContext,

@@ -1,6 +1,7 @@
 /**
  * The steps of `quorum/played-followers` in which the real controller stands for election, loses its
- * leadership, and votes.
+ * leadership, and votes. It is `quorum.node`; `quorum.voters` are two fake voters, whose responses the case
+ * chooses, and which fetch only while `follows` is set.
  */
 
 import {
@@ -39,6 +40,10 @@ function votes(voter: FakeQuorumMember, preVote: Tree, vote: Tree): void {
 
 const [granted, refused] = [{ voteGranted: true }, { voteGranted: false }];
 
+/**
+ * Refused pre-votes do not raise the controller's epoch, refused votes do not make it the leader, and it
+ * takes a later epoch from a response.
+ */
 export async function loseElections(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { node, log } = quorum;
@@ -120,6 +125,10 @@ async function elect({ expect }: CaseContext, quorum: FakeQuorum): Promise<void>
   quorum.epoch = Number(begun?.partition.leaderEpoch);
 }
 
+/**
+ * The elected controller has no high watermark and refuses voter changes until it commits its LeaderChange
+ * record.
+ */
 export async function winElection(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { node, log } = quorum;
@@ -154,6 +163,8 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
 
 /**
  * Another voter takes over while changes of topics, the removal of a voter and a Fetch wait at the leader.
+ * All must fail, the topic changes with NOT_CONTROLLER (41), and leave no trace when the controller leads
+ * again.
  */
 export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect } = context;
@@ -221,6 +232,8 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   const isActive = async (): Promise<boolean> =>
     (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
   await quorum.waitFor(preparation('an active controller'), isActive);
+  // `a_b` collides with `a.b`, whose deletion was lost. `c_d` is free, because the creation of `c.d` was
+  // lost.
   const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
   expect(
     'QUO-089',
@@ -231,6 +244,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   first.follows = false;
 }
 
+/** A restarted leader does not lead again in its epoch, but sends EndQuorumEpoch. */
 export async function restartLeader({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, epoch } = quorum;
   // It stays in its first role until the fake voters answer.
@@ -243,7 +257,10 @@ export async function restartLeader({ expect }: CaseContext, quorum: FakeQuorum)
   ).equals([node, epoch]);
 }
 
-/** A voter that has reached a later epoch meanwhile says so, and is not judged. */
+/**
+ * The controller must refuse a pre-vote for an empty log and grant one for a longer log. The check is skipped
+ * if it has reached a later epoch meanwhile.
+ */
 async function expectPreVotes(
   { expect }: CaseContext,
   quorum: FakeQuorum,
@@ -266,7 +283,10 @@ async function expectPreVotes(
   }
 }
 
-/** The restarted controller begins no election. */
+/**
+ * The restarted controller, which begins no election, grants one vote in the next epoch, and refuses requests
+ * that are meant for another voter or directory.
+ */
 export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { epoch } = quorum;

@@ -1,3 +1,4 @@
+/** Helpers of `quorum/played-leader`, in which the real controller follows a fake leader. */
 import type { CaseContext } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { described, TOPIC } from '../../testkit/admin/configs.ts';
@@ -17,7 +18,9 @@ const positionOf = (fetch: Received | undefined): unknown[] => [
   fetch?.partition.lastFetchedEpoch,
 ];
 
-/** The real controller asks the fake leader for what follows its log. */
+/**
+ * Expects that the real controller copies the whole log of the fake leader, and then fetches from its end.
+ */
 export async function expectCopied(
   { expect }: Pick<CaseContext, 'expect'>,
   quorum: FakeQuorum,
@@ -60,8 +63,8 @@ export async function untilApplied(
 }
 
 /**
- * The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that
- * follows.
+ * Lets `change` answer one request of the real controller: the first for which it returns a response. Returns
+ * the Fetch that follows.
  */
 export async function answerOnce(
   quorum: FakeQuorum,

@@ -1,6 +1,7 @@
 /**
  * The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and
- * loses its majority.
+ * loses its majority. It is `quorum.node`; `quorum.voters` are two fake voters, which fetch by themselves
+ * only while `follows` is set.
  */
 
 import {
@@ -22,6 +23,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 import { append, creation, deletion, errorsOn, growth, sendAll, timeoutMs } from './uncommitted-changes.ts';
 
+/** The leader adds a voter only if it has caught up and supports the quorum's kraft.version. */
 export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [first, second] = quorum.voters;
   const range = (name: string, minVersion: number, maxVersion: number): Tree[] => [
@@ -59,7 +61,7 @@ export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Pr
   await quorum.untilCopied();
 }
 
-/** An observer asks at the end of the log. */
+/** A Fetch at the end of the log waits, unless its sender has an old high watermark. */
 export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { epoch, endOffset } = quorum.log.end;
   const waitedMs = async (highWatermark: bigint, maxWaitMs: number): Promise<number> => {
@@ -89,6 +91,10 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
   ).atMost(0.9 * longMs);
 }
 
+/**
+ * While nothing commits, the leader must decide each request as if its earlier, uncommitted changes were
+ * made.
+ */
 export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   await errorsOn(quorum, await sendAll(context, quorum, ['old', 'again', 'grown', 'a.b'].map(creation)));
   await quorum.untilCopied();
@@ -131,7 +137,10 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
   await quorum.untilCopied();
 }
 
-/** Leaves the first fake voter with all of the log, and the second one behind. */
+/**
+ * The high watermark follows the majority, and a voter's id with another directory does not count. Leaves the
+ * first fake voter with all of the log, and the second one behind.
+ */
 export async function countReplicas(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
   const [first, second] = quorum.voters;
@@ -188,6 +197,9 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
   ).isAnswer();
 }
 
+/**
+ * The leader stays while one of the two followers fetches, and resigns with EndQuorumEpoch when neither does.
+ */
 export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect } = context;
   const { node, epoch } = quorum;

@@ -28,10 +28,13 @@ import {
   value,
 } from './real-follower.ts';
 
-/** Registers before the snapshot, which lacks it. */
+/** The id of a fake broker that registers before the snapshot, but is absent from it. */
 export const removedBroker = 80;
 
-/** Each fault hits a FetchSnapshot after the first piece. `endOffset` is that of the real controller. */
+/**
+ * Fails FetchSnapshot in three ways after the first chunk; the real controller must still complete the
+ * download. `endOffset` is the end of its log.
+ */
 async function interruptSnapshot(context: CaseContext, quorum: FakeQuorum, endOffset: bigint): Promise<void> {
   const isInside = ({ replicaId, partition }: Received): boolean =>
     replicaId === quorum.node && partition.position !== 0n;
@@ -54,8 +57,8 @@ async function interruptSnapshot(context: CaseContext, quorum: FakeQuorum, endOf
 }
 
 /**
- * The snapshot lacks a topic and a broker, and has other settings and a later leader epoch. Controller and
- * broker load it while they run.
+ * The fake leader replaces its log by a snapshot that lacks a topic and a broker, and has other settings and
+ * a later leader epoch. The running controller and broker must load it and apply each difference.
  */
 export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, cluster, expect, topicName } = context;
@@ -98,6 +101,7 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
     (await client.listOffset(kept, 0, -1n)).leaderEpoch,
     (await cluster.disk(broker).list('')).some((entry) => entry.name === `${deleted}-0`),
   ];
+  // Both batches exceed the new limits, of the topic and of the broker, and get MESSAGE_TOO_LARGE (10).
   const wanted = [10, 10, 1, false];
   const found = await quorum.eventually(effects, (all) => all.join() === wanted.join());
   expect(
@@ -117,6 +121,10 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
   ).equals([all, all]);
 }
 
+/**
+ * The controller's own snapshots never end inside a metadata transaction, and the last one contains the
+ * voters.
+ */
 export async function expectOwnSnapshots(
   { cluster, expect }: CaseContext,
   quorum: FakeQuorum,

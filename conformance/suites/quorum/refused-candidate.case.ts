@@ -14,7 +14,7 @@ const passive = {
   'controller.quorum.fetch.timeout.ms': '600000',
   'controller.quorum.election.timeout.ms': '600000',
 };
-/** Several elections. */
+/** Together the samples last for several elections. */
 const samples = 16;
 const pauseMs = 500;
 
@@ -27,6 +27,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Run only two voters: one that lacks a committed topic and asks for votes, and one that has it and never
+    // asks. The first must not be elected or keep raising the epoch. With the third voter back, the topic
+    // must still exist.
     const { client, cluster, expect, topicName } = context;
     const first = await untilLed(context);
     const [behind] = followersOf(context, first);

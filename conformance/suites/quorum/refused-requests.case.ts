@@ -29,6 +29,8 @@ export default defineCase({
   minEvidence: { refused: 4 },
 
   async run(context) {
+    // A fake voter sends a request for another cluster, topic or partition, and one with an old epoch. Each
+    // is refused, and the leader and its epoch stay.
     const { client, expect, evidence, axis } = context;
     const before = await leaderOfLaterEpoch(context);
     const ask = async (quorum: Quorum, partition: Tree, request?: Tree): Promise<VoterAnswer> => {

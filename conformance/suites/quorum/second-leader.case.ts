@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { answered: 1 },
 
   async run(context) {
+    // Tell a follower that the other follower leads the current epoch. It must survive, and keep its real
+    // leader.
     const { client, expect, evidence, axis } = context;
     const before = await untilLed(context);
     const [receiver, pretender] = followersOf(context, before);

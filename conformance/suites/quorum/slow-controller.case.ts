@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // Pause the controller while a broker forwards CreateTopics. A broker that sends the request again too
+    // early would answer TOPIC_ALREADY_EXISTS for the client's own topic.
     await client.createTopic(topicName('first')); // The broker is connected to the controller.
     const connection = await client.connect(cluster.nodes[0]!);
     const topic = { name: topicName(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };

@@ -22,6 +22,8 @@ export default defineCase({
   minEvidence: { pieces: 2, refused: 8 },
 
   async run(context) {
+    // Once the leader has a snapshot, a Fetch from offset 0 must return its id. FetchSnapshot must return the
+    // same bytes whole and in chunks, and refuse invalid requests.
     const { client, expect, evidence, topicName, untestable } = context;
     const { leader, epoch } = await untilLed(context);
     const voter = await FakeVoter.open(context, { id: observer, node: leader });

@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The followers must elect a leader as soon as they get EndQuorumEpoch. First the case sends it in the
+    // name of the paused leader; then a leader that stops cleanly must send it itself.
     const { cluster, expect } = context;
     const first = await quorumAtRest(context);
     const followers = followersOf(context, first);

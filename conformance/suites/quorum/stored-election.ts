@@ -9,7 +9,10 @@ interface Stated {
   readonly id: number;
 }
 
-/** A controller that has reached a later epoch meanwhile has the state of that one. */
+/**
+ * Expects this epoch, and this vote or leader, in the file. The check is skipped if the controller has
+ * reached a later epoch meanwhile.
+ */
 export async function expectStored(
   { cluster, expect }: CaseContext,
   when: string,

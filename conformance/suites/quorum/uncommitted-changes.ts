@@ -43,6 +43,7 @@ export async function append(
   return connection;
 }
 
+/** Waits for the response on each connection, and returns their error codes. */
 export async function errorsOn(quorum: FakeQuorum, connections: readonly Connection[]): Promise<unknown[]> {
   const codes: unknown[] = [];
   for (const connection of connections) {
@@ -52,6 +53,7 @@ export async function errorsOn(quorum: FakeQuorum, connections: readonly Connect
   return codes;
 }
 
+/** Sends each request on a connection of its own, without waiting for the responses. */
 export async function sendAll(
   { client }: CaseContext,
   quorum: FakeQuorum,

@@ -25,6 +25,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // With its followers down, the leader appends the topic `lost`, and is killed. The followers elect a
+    // successor, which creates `next`. The former leader must drop its uncommitted records when it returns.
     const { client, cluster, expect, topicName, untestable } = context;
     const [kept, lost, next] = [topicName('kept'), topicName('lost'), topicName('next')];
     await client.createTopic(kept);

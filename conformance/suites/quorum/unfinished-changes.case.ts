@@ -19,6 +19,9 @@ export default defineCase({
   needs: ['listen'],
 
   async run(context) {
+    // The real leader has two fake voters, which stop fetching, so that the addition and then the removal of
+    // a voter cannot commit. Each request must time out, and the leader must refuse further changes of the
+    // voters meanwhile.
     const quorum = await FakeQuorum.open(context);
     const [first, second] = quorum.voters;
     await catchUp(quorum);
@@ -78,7 +81,10 @@ async function appendUncommitted(context: CaseContext, quorum: FakeQuorum, topic
   return await leaderEnd(quorum);
 }
 
-/** The high watermark rises to `offset`, which is just before the new set of voters. */
+/**
+ * Commits the log up to `offset`, which is just before the new set of voters. The waiting request must still
+ * time out.
+ */
 async function expectTimeout(
   context: CaseContext,
   quorum: FakeQuorum,

@@ -16,6 +16,8 @@ export default defineCase({
   needs: ['listen', 'kill'],
 
   async run(context) {
+    // Two fake voters lead the real controller through states in which it has lost its leader and asks for
+    // pre-votes. In none may it grant a second vote in an epoch, or a vote in an epoch that had a leader.
     const quorum = await FakeQuorum.join(context);
     await loseLeader(context, quorum);
     await voteOnce(context, quorum);
@@ -73,7 +75,10 @@ async function voteOnce({ expect }: CaseContext, quorum: FakeQuorum): Promise<vo
   expect('QUO-055', votes, 'votes for two candidates while it asks for pre-votes').equals([true, false]);
 }
 
-/** The first fake voter has won, and sends no BeginQuorumEpoch. */
+/**
+ * The first fake voter has won, and sends no BeginQuorumEpoch. The controller must learn of it from a Vote
+ * response.
+ */
 async function learnLeader({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [leader, other] = quorum.voters;
   leader.answers = { Vote: (request) => electionAnswer(request, { leaderId: leader.id }) };
