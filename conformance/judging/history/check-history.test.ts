@@ -51,7 +51,7 @@ const found = (offset: number): Operation => ({
   offset,
 });
 
-/** Of each kind a history that has it, and one that nearly has it. */
+/** For each kind of anomaly, a history that has it, and one that nearly has it. */
 const histories: Readonly<
   Record<AnomalyKind, { readonly has: readonly Operation[]; readonly lacks: readonly Operation[] }>
 > = {

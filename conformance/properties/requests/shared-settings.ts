@@ -78,7 +78,7 @@ export function sharedSettings(first: DescribedSettings, second: DescribedSettin
       const values = [...(settings[kind][name] ?? []), ...valuesNear(kind, name, String(entry.value ?? ''))];
       return Array<Setting>(isWritable ? writableWeight : 1).fill({ name, values });
     });
-    // Those of values.ts change other responses too, so they are half of the list.
+    // The settings in values.ts change other responses too, so they are half of the list.
     const effective = all.filter(({ name }) => name in settings[kind]);
     return [...all, ...(effective.length > 0 ? all.map((_, at) => effective[at % effective.length]!) : [])];
   };

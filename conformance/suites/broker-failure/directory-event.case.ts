@@ -14,7 +14,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    // A fake broker, which the case plays, reports a failed log directory in ZooKeeper. The controller sends
+    // A fake broker reports a failed log directory in ZooKeeper. The controller sends
     // it LeaderAndIsr for both of its partitions, and deletes the znode.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];

@@ -29,7 +29,7 @@ export default defineCase({
   mayLoseData: 'the leader of the case removes committed records, as after an unclean election',
 
   async run(context) {
-    // The broker follows a fake leader, which the case plays. While its throttled cleaner works on a log in
+    // The broker follows a fake leader. While its throttled cleaner works on a log in
     // which `key` has two values, the leader makes it truncate the later one. The earlier value must stay.
     const { client, cluster, expect, topicName, untestable } = context;
     const leader = await FakeLeader.of(context, topicName(), {

@@ -8,7 +8,7 @@ import { createAssigned, eventualStored, storedPartition } from '../../testkit/c
 import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 import { isDeleted, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
-/** The ids of three fake brokers, which the case plays. */
+/** The ids of three fake brokers. */
 const [live, other, lost] = [901, 902, 903];
 const elections = '/admin/preferred_replica_election';
 const notifications = ['/isr_change_notification', '/log_dir_event_notification'] as const;

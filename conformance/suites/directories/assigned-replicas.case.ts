@@ -26,7 +26,7 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
-    // A fake broker, which the case plays, assigns its replicas to directories, and reports one directory as
+    // A fake broker assigns its replicas to directories, and reports one directory as
     // offline. It loses the leadership of the partitions there, whether it assigned them before (`early`) or
     // after (`late`) the report. It keeps the one in its working directory (`spared`).
     const { client, expect, topicName } = context;

@@ -94,7 +94,7 @@ export default defineCase({
       expect(
         'MARK-015',
         Object.values(answered),
-        'error codes of a marker without partitions',
+        'error codes of a marker with a negative producer id or epoch',
         'error',
       ).equals([-1]);
     });
