@@ -172,6 +172,7 @@ async function decideRecords(read: FinalRead, scope: PartitionScope, isLast: boo
   const unread = records.unreadIn(scope);
   const hasAll = log.displaced.length === 0 && unread.every((record) => records.wasRead(record));
   const control = records.controls.get(scope);
+  // A record at or above the high watermark may still be overwritten, so it needs a control too.
   if (hasAll && (control || !records.mayBeCut(scope))) return unread.length === 0;
 
   // Records are absent, and may be late. An earlier pass has written a control, or this one does.
@@ -201,7 +202,8 @@ async function decideByControl(
     .unreadIn(scope)
     .filter((record) => !records.wasRead(record) && record.sentMs < pass.readBeganMs);
 
-  // While the scan from the beginning does not reach the control, the records may be late.
+  // While the scan from the beginning does not reach the control, the records may be late. They get the
+  // settling time of a few seconds first.
   if (!servesControl()) {
     if (!isLast && !pass.hasLasted(scope)) return false;
 

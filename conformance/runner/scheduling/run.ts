@@ -7,7 +7,10 @@
  * settings and number of nodes form a *group*, and run side by side on one cluster. A test that injects
  * faults gets a cluster of its own, or shares it only with tests that need the same faults.
  *
- *     list of groups                               pool of hosts, each with one cluster at a time
+ * A *host* is a place in this process for one cluster, and not a machine. It has the subject's adapter start
+ * that cluster, which for a subject file is `adapters/launch/launch-cluster.ts`.
+ *
+ *     list of groups                               pool of hosts
  *
  *     1 broker, defaults     400 tests  ─────────▶ host A   ■      several tests at a time
  *     3 brokers, a kill        1 test   ─────────▶ host B   ■ ■ ■  alone
