@@ -20,7 +20,7 @@ import type { RunnerCost } from './lib/runner-cost.ts';
 const help = `Times everyday commands in fresh clones of HEAD and of another commit. Nothing else should run.
 
   npm run bench -- waiting 9abf902b                          installation, list, explain, verify, start and test
-  npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
+  npm run bench -- waiting 9abf902b --only start --turns 5   one of them, ci or starter; the default is 3 turns
   npm run bench -- waiting 9abf902b --subject FILE           also ktck run --quick and a whole run on this subject, with
                                                              their CPU time, requests and connections (--only quick,
                                                              --only run); may be repeated
@@ -92,6 +92,19 @@ const commands: Readonly<Record<string, Work>> = {
     milestone: { title: '`npm start`, until the eight core rows', text: '✓ Compaction' },
   },
   test: { title: '`npm test`', argv: ['npm', 'test'] },
+  starter: {
+    title: '`--quick` on the starter',
+    argv: [...ktck, 'run', '--subject', 'out/starter/ktck.subject.yaml', '--quick'],
+    preparation: [
+      [
+        'sh',
+        '-c',
+        'mkdir -p out/starter && cd out/starter && "$0" ../../cli/ktck.ts init cluster',
+        process.execPath,
+      ],
+    ],
+    isRun: true,
+  },
   ci: { title: '`.ci/run`', argv: ['bash', '.ci/run'] },
 };
 
@@ -112,12 +125,16 @@ const works: Readonly<Record<string, Work>> = {
   ...commands,
   ...Object.fromEntries(flags.subject.flatMap(runsOn)),
 };
+/** These take minutes, and run only if `--only` names them. */
+const slowWorks = ['ci', 'starter'];
 const kindOf = (name: string): string => name.split('/')[0]!;
 
 const [commit] = positionals;
 const turns = Number(flags.turns);
 const kinds = [...new Set(Object.keys(works).map(kindOf))];
-const names = Object.keys(works).filter((name) => flags.only?.includes(kindOf(name)) ?? name !== 'ci');
+const names = Object.keys(works).filter(
+  (name) => flags.only?.includes(kindOf(name)) ?? !slowWorks.includes(name),
+);
 if (commit === undefined || positionals.length > 1) refuse(help, 'Name one commit.');
 if (!Number.isInteger(turns) || turns < 1) refuse(help, '--turns takes a whole number above 0.');
 for (const file of flags.subject) if (!existsSync(file)) refuse(help, `There is no file ${file}.`);
