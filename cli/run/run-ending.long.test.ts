@@ -24,7 +24,7 @@ function ktck(line) {
 const run = (line) => ktck(`run ${line}`);
 
 test('explain says how to get a report if there is none', () =>
-  expect(ktck('explain 1')).toMatchObject({ status: 65, stderr: expect.stringContaining('ktck run') }));
+  expect(ktck('explain 1')).toMatchObject({ status: 65, stderr: expect.stringContaining('ktck -- run') }));
 
 test.each([
   ['passing', 'builtin:reference --select leader-and-isr/stale-epochs --select guarantees/killed-leader', ''],
