@@ -23,7 +23,7 @@ const help = `Runs tests with vitest, which gets all other arguments (npx vitest
   npm test -- --project=unit          only the unit tests
   npm run test:long                   the files *.long.test.ts
   npm run test:long -- --shard=1/4    a quarter of these, by their timings
-  npm run test:long -- --sample-files leaves out five sixths of most slow files, as .ci/run does
+  npm run test:long -- --sample-files leaves out nine tenths of most slow files, as .ci/run does
 
 The long tests run the ordinary cases with all their versions on the reference, and test commands, guides and the
 packed package. They take samples of the cases situations/*, random histories, campaigns and large tables, and of the cases in

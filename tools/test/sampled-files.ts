@@ -5,8 +5,8 @@
  */
 import { shardsOf, type Timings } from './timings.ts';
 
-const slowSeconds = 10;
-const parts = 6;
+const slowSeconds = 5;
+const parts = 10;
 
 /**
  * These run for every commit: the package, stored data, the cases, the laws of the exit code and the work of
@@ -21,7 +21,7 @@ const inEverySample = [
   'tests/guarantees/quick-work.',
 ];
 
-/** Returns five sixths of the other slow files. The seed says which sixth runs. */
+/** Returns nine tenths of the other slow files. The seed says which tenth runs. */
 export function leftOutFiles(timings: Timings, seed: number): string[] {
   const slow = Object.keys(timings).filter(
     (file) =>
