@@ -4,7 +4,7 @@
  * work.
  */
 import { subscribe } from 'node:diagnostics_channel';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 
@@ -19,9 +19,11 @@ export interface RunnerCost {
 let [requests, connections] = [0, 0];
 subscribe('net.client.socket', () => connections++);
 
-const { FramedSocket }: typeof import('../../adapters/common/framed-socket.ts') = await import(
-  pathToFileURL('adapters/common/framed-socket.ts').href
-);
+// The class had another name in version 0.1.0.
+const path = ['adapters/common/framed-socket.ts', 'adapters/common/line.ts'].find(existsSync)!;
+const exported = await import(pathToFileURL(path).href);
+const FramedSocket: typeof import('../../adapters/common/framed-socket.ts').FramedSocket =
+  exported.FramedSocket ?? exported.Line;
 const { send } = FramedSocket.prototype;
 FramedSocket.prototype.send = function (bytes) {
   requests++;
