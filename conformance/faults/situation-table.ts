@@ -67,14 +67,13 @@ export const situations = {
   'stalled-follower': { needs: pause, inject: fault.stallFollower },
   'stale-last-replica': {
     needs: pause,
-    inject: (situation) =>
-      fault.keepAway(situation, 'pause').then(() => fault.returnAsLastReplica(situation)),
+    inject: (situation) => fault.returnAsLastReplica(situation, () => fault.keepAway(situation, 'pause')),
   },
   'controller-away': { needs: pause, isBrief: true, inject: fault.loseController },
   'late-metadata': { needs: pause, apis: moves, inject: fault.delayMetadata },
   'wiped-last-replica': {
     needs: wipe,
-    inject: (situation) => fault.wipe(situation, 'stop').then(() => fault.returnAsLastReplica(situation)),
+    inject: (situation) => fault.returnAsLastReplica(situation, () => fault.wipe(situation, 'stop')),
   },
   wiped: { needs: wipe, inject: (situation) => fault.wipe(situation, 'kill') },
   'lost-power': { needs: power, inject: (situation) => fault.losePower(situation, 'after the failover') },

@@ -92,6 +92,8 @@ export class Situation {
   /** Whether the second fault of a pair is being injected within the first. */
   isOverlapping = false;
   lacksController = false;
+  /** The victim will return as the last replica, so nothing may end its eligibility while it is away. */
+  returnsAsLastReplica = false;
   /** The brokers whose last fault was a kill. */
   readonly killed = new Set<number>();
   /** Whether the state of the coordinators has three replicas. */

@@ -123,12 +123,16 @@ export async function losePower(
   const isBrief = returns === 'at once' && situation.context.cluster.zookeeper === undefined;
   const led = await ledBy(situation.brokers, durableLogs(situation), situation.victim);
   situation.workload.rules = afterLoss('GUA-085');
-  await loseWithRequests(situation, 'power', situation.victim);
+  const takeAway = async (): Promise<void> => {
+    await loseWithRequests(situation, 'power', situation.victim);
+    if (!isBrief) await holdFault(situation);
+    giveUpUnreplicated(situation);
+  };
 
-  if (!isBrief) await holdFault(situation);
-  giveUpUnreplicated(situation);
+  if (returns !== 'at once' && situation.context.offers('pause'))
+    return await returnAsLastReplica(situation, takeAway);
+  await takeAway();
   if (isBrief) await returnBeforeFailover(situation, led);
-  else if (returns !== 'at once' && situation.context.offers('pause')) await returnAsLastReplica(situation);
 }
 
 /**
@@ -174,11 +178,18 @@ function giveUpUnreplicated(situation: Situation): void {
 }
 
 /**
- * Pauses the only other replica of some partitions, brings the victim back, and tries elections and writes.
- * The victim must not lead these partitions. The other broker stays paused, unless the victim waits for it.
- * It does nothing after a failed failover.
+ * Takes the victim away, pauses the only other replica of some partitions, brings the victim back, and tries
+ * elections and writes. The victim must not lead these partitions. The other broker stays paused, unless the
+ * victim waits for it. It stops after a failed failover.
  */
-export async function returnAsLastReplica(situation: Situation): Promise<void> {
+export async function returnAsLastReplica(
+  situation: Situation,
+  takeAway: () => Promise<void>,
+): Promise<void> {
+  situation.returnsAsLastReplica = true;
+  await takeAway();
+  situation.returnsAsLastReplica = false;
+
   if (situation.workload.endings.has('failover')) return;
   await situation.lose('pause', situation.other);
   if (!(await returnsWithoutOther(situation))) {

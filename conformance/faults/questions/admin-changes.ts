@@ -284,6 +284,9 @@ async function setDefault({ situation, queries, undo }: Series, key: string, val
  */
 async function repeatMinimumIsr(series: Series): Promise<void> {
   const { situation } = series;
+  // The change empties the eligible leader replicas, which would hide a broker that wrongly stays one.
+  if (situation.returnsAsLastReplica) return;
+
   const [node] = situation.brokers.running as [number];
   if (!hasSettings(situation) || situation.brokers.avoidsKnownBug('FAULT-27', `a change of ${minimumIsr}`))
     return;
