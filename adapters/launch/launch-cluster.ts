@@ -179,7 +179,7 @@ export async function requireEmpty(cluster: RunningCluster, checkOptions: CheckO
 
 // ── 3. A cluster is discarded ──
 
-/** The time for a clean stop. When all nodes stop at once, each may wait in vain for another to take over. */
+/** The time for a clean stop. When all nodes stop at once, each may time out waiting for a successor. */
 const discardMs = 1_000;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * A broker must not be blamed for a problem of the machine. This file notices when the temporary directory,
- * where started nodes keep their data, becomes full, and when ktck itself stands still, as after Ctrl-Z or on
+ * where started nodes keep their data, becomes full, and when ktck itself is blocked, as after Ctrl-Z or on
  * an overloaded machine.
  *
  * Units   times are those of `performance.now()`.

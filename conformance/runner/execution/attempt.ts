@@ -67,7 +67,7 @@ export interface PlannedTest extends Test {
   readonly keepsData?: boolean;
   /** It begins only when the tests before it have ended or only wait. */
   readonly followsOthers?: true;
-  /** It waits in full even for a state that another test has waited for in vain. */
+  /** It waits in full even for a state whose wait has timed out in another test. */
   readonly needsFullWaits?: boolean;
   /** The round at which a sequence of faults goes on, after it has lost its cluster. */
   readonly firstRound?: number | undefined;

@@ -23,8 +23,8 @@ export default defineCase({
   },
 
   async run(context) {
-    // Of three members, `a` stops its heartbeats, and a static one leaves temporarily (epoch −2). After the
-    // session timeout both are removed, and `b` has all partitions.
+    // The group has three members. `a` stops its heartbeats, and a static member leaves temporarily (epoch
+    // −2). After the session timeout both are removed, and `b` has all partitions.
     const { expect } = context;
     const [topic, a, b, away] = await openOnTopic(context, 3, 3);
     away!.options = { topics: [topic], instanceId: 'away' };

@@ -14,7 +14,8 @@ export default defineCase({
   waitsFor: ['retention'],
 
   async run(context) {
-    // Of four segments only the second has not expired. Retention deletes the first, and stops there.
+    // The log has four segments, and all but the second have expired. Retention deletes the first, and stops
+    // there.
     const { expect, topicName } = context;
     const topic = topicName();
     await createForRetention(context, topic, { 'retention.ms': String(dayMs) });

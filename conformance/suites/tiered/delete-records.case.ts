@@ -12,8 +12,8 @@ export default defineCase({
   apis: { DeleteRecords: 0 },
 
   async run(context) {
-    // Of 23 records, five to a segment, the first 20 are only remote. After each DeleteRecords the log starts
-    // exactly at its offset, even if a remote segment still has earlier records.
+    // The log has 23 records, five to a segment, and the first 20 are only remote. After each DeleteRecords
+    // the log starts exactly at its offset, even if a remote segment still has earlier records.
     const { client, expect } = context;
     const topic = await mostlyRemote(context);
     // Inside a remote segment, at the last and the first offset of one, and inside the local one.

@@ -146,8 +146,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    // Of 23 records, five to a segment, the first 20 are only remote. Remove the object with record 7, and
-    // then two index objects, and put each back afterwards.
+    // The log has 23 records, five to a segment, and the first 20 are only remote. Remove the object with
+    // record 7, and then two index objects, and put each back afterwards.
     const { cluster } = context;
     const older = await allKeys(context);
     const topic = await mostlyRemote(context, { partitions: 2 });

@@ -12,8 +12,9 @@ export default defineCase({
   apis: { IncrementalAlterConfigs: 0 },
 
   async run(context) {
-    // Of 23 records, five to a segment, 14 are three hours old and the others one hour. A retention of two
-    // hours must delete at least two remote segments, and no younger record. One of 30 minutes deletes all.
+    // The log has 23 records, five to a segment. 14 are three hours old, and the others one hour. A retention
+    // of two hours must delete at least two remote segments, and no younger record. One of 30 minutes deletes
+    // all.
     const { client, expect } = context;
     const now = await wallClock(client);
     const topic = await TieredTopic.create(context);

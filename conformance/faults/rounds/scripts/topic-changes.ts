@@ -1,6 +1,6 @@
 /**
  * The script of a topic: it is created, gets another partition and other settings, and is deleted. Each
- * broker must come to describe the last state, whichever changes it has missed.
+ * broker must eventually describe the last state, whichever changes it has missed.
  *
  * The script takes one step in each round of faults. After it come its *questions*: requests whose right
  * answer it knows (`script.ts`).
