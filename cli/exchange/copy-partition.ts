@@ -11,17 +11,17 @@ import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';
 import {
   checkpointBytes,
   checkpointRows,
-  cleanShutdown,
-  highWatermarks,
-  logStarts,
-  namesIn,
-  recoveryPoints,
-  textOf,
+  cleanShutdownFile,
+  highWatermarkFile,
+  listDirectory,
+  logStartFile,
+  readText,
+  recoveryPointFile,
 } from '../../conformance/testkit/files/partition-directory.ts';
 
 const metadata = 'partition.metadata';
 /** The checkpoint files from which the partition's offsets are copied. */
-const carried = [recoveryPoints, highWatermarks, logStarts] as const;
+const carried = [recoveryPointFile, highWatermarkFile, logStartFile] as const;
 
 /** The files of one partition, and its offsets in the checkpoints. */
 export interface PartitionCopy {
@@ -35,14 +35,15 @@ export interface PartitionCopy {
 export async function pack(disk: NodeDisk, topic: string, partition: number): Promise<PartitionCopy> {
   const files = new Map<string, Uint8Array>();
   const directory = `${topic}-${partition}`;
-  for (const name of await namesIn(disk, directory)) files.set(name, await disk.read(`${directory}/${name}`));
+  for (const name of await listDirectory(disk, directory))
+    files.set(name, await disk.read(`${directory}/${name}`));
   const offsets = new Map<string, string>();
   for (const file of carried) {
-    const rows = checkpointRows(await textOf(disk, file), 3) ?? [];
+    const rows = checkpointRows(await readText(disk, file), 3) ?? [];
     const row = rows.find(([name, number]) => name === topic && number === String(partition));
     if (row !== undefined) offsets.set(file, row[2]!);
   }
-  const clean = (await textOf(disk, cleanShutdown)) !== undefined;
+  const clean = (await readText(disk, cleanShutdownFile)) !== undefined;
   return { partition, files, offsets, clean };
 }
 
@@ -55,11 +56,12 @@ export async function unpack(
 ): Promise<void> {
   const { partition, files, offsets } = copy;
   const directory = `${topic}-${partition}`;
-  for (const name of await namesIn(disk, directory)) await disk.remove(`${directory}/${name}`);
+  for (const name of await listDirectory(disk, directory)) await disk.remove(`${directory}/${name}`);
   for (const [name, bytes] of files) await disk.write(`${directory}/${name}`, bytes);
   await disk.write(`${directory}/${metadata}`, new TextEncoder().encode(`version: 0\ntopic_id: ${topicId}`));
   for (const file of carried) await carry(disk, file, [topic, String(partition)], offsets.get(file));
-  if (!copy.clean && (await textOf(disk, cleanShutdown)) !== undefined) await disk.remove(cleanShutdown);
+  if (!copy.clean && (await readText(disk, cleanShutdownFile)) !== undefined)
+    await disk.remove(cleanShutdownFile);
 }
 
 /** Sets the partition's offset in one checkpoint of the reader to that of the writer. */
@@ -69,7 +71,7 @@ async function carry(
   [topic, partition]: readonly [string, string],
   offset: string | undefined,
 ): Promise<void> {
-  const rows = checkpointRows(await textOf(disk, file), 3) ?? [];
+  const rows = checkpointRows(await readText(disk, file), 3) ?? [];
   const others = rows.filter(([name, number]) => name !== topic || number !== partition);
   if (offset === undefined && others.length === rows.length) return;
   const mine = offset === undefined ? [] : [[topic, partition, offset]];

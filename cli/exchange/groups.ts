@@ -8,8 +8,8 @@
  */
 
 import { findGroup, type Group } from '../../conformance/testkit/groups/classic-group.ts';
-import { type Member, text } from '../../conformance/testkit/groups/classic-member.ts';
-import { commit, fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
+import { decodeText, type Member } from '../../conformance/testkit/groups/classic-member.ts';
+import { commitOffsets, fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import { errorText } from './error-text.ts';
 import type { Cell } from './exchanged-topic.ts';
@@ -52,7 +52,7 @@ async function consumerOf(partner: Partner, topic: string): Promise<Consumer> {
 /** Commits offsets and leaves members in groups of both protocols, for the reader to find. */
 export async function writeGroups(partner: Partner, topic: string): Promise<LeftMembers> {
   const simple = await groupOf(partner, 'simple');
-  for (const offset of offsets) await commit(partner.client, simple.id, [{ topic, offset, metadata }]);
+  for (const offset of offsets) await commitOffsets(partner.client, simple.id, [{ topic, offset, metadata }]);
   const group = await groupOf(partner, 'stable');
   const [member] = await group.stable(times);
   await member!.commit(topic, offsets[0]);
@@ -89,7 +89,7 @@ export async function inspectGroups(
   compare('the error code of Heartbeat', errorText(await member.heartbeat()), 'NONE');
   const { assignment } = await member.sync();
   // At the writer, `group.stable` has given the first member the assignment `m0`.
-  compare('the assignment of the member', text(assignment), 'm0');
+  compare('the assignment of the member', decodeText(assignment), 'm0');
   if (left.consumer === undefined) return;
   const consumer = Object.assign(await consumerOf(partner, topic), left.consumer);
   const before = consumer.has().join();

@@ -28,7 +28,7 @@ import {
   storedValues,
 } from '../../conformance/testkit/emulated-clients/preparation.ts';
 import { textBatch } from '../../conformance/testkit/records/batches.ts';
-import { aBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import type { Command } from './libraries.ts';
 import { RunningProgram } from './running-program.ts';
 
@@ -70,7 +70,7 @@ const usualValues = (name: string): string[] =>
 /** Whether the broker responds to a Produce with acks=0. */
 async function answersWithoutAcks(client: Client, topic: string): Promise<boolean> {
   const connection = await client.connect(await client.leaderOf(topic, 0));
-  await client.produce(topic, 0, await aBatch(client), { acks: 0, connection });
+  await client.produce(topic, 0, await oneRecordBatch(client), { acks: 0, connection });
   return (await connection.receiveFrame(arrivalMs)).kind === 'frame';
 }
 

@@ -11,7 +11,7 @@ import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import {
   clientFeatureCase,
-  reporting,
+  expectUnbroken,
 } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
 import {
   type ClientFeature,
@@ -101,7 +101,7 @@ export const realCases = (
         );
 
       context.evidence(realLibrary);
-      await reporting(context, featureCases[feature].requirement, () =>
+      await expectUnbroken(context, featureCases[feature].requirement, () =>
         runReal(context, facts, feature, command),
       );
     };

@@ -9,7 +9,7 @@ import { type CaseDefinition, defineCase } from '../../conformance/case.ts';
 import { preparation } from '../../conformance/driver/waits.ts';
 import { electingApis, moveLeader } from '../../conformance/testkit/admin/move-leader.ts';
 import { readUpTo, untilInSync } from '../../conformance/testkit/cluster/replicas.ts';
-import { filesOf } from '../../conformance/testkit/files/partition-directory.ts';
+import { partitionFiles } from '../../conformance/testkit/files/partition-directory.ts';
 import { ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
 import { offsetApis, storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
@@ -52,7 +52,7 @@ const emptySegment = defineCase({
     }
 
     await cluster.restart(follower, 'kill', async (disk) => {
-      const segments = (await filesOf(disk, topic)).filter((name) => name.endsWith('.log')).sort();
+      const segments = (await partitionFiles(disk, topic)).filter((name) => name.endsWith('.log')).sort();
       for (const name of segments.slice(-2)) await disk.truncate(`${topic}-0/${name}`, 0);
     });
     await untilInSync(client, topic, replicas);

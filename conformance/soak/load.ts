@@ -18,7 +18,7 @@ import type { Loss } from '../testkit/cluster/away-nodes.ts';
 import { Brokers } from '../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../testkit/cluster/concurrent-client.ts';
 import { ofMetadataLog } from '../testkit/cluster/controllers.ts';
-import { createTopic, durability, untilInSync } from '../testkit/cluster/durable-topics.ts';
+import { createTopic, durableTopicSettings, untilTopicInSync } from '../testkit/cluster/durable-topics.ts';
 import { Partition } from '../testkit/cluster/partition-requests.ts';
 import type { ProducerId } from '../testkit/producers/idempotent-producer.ts';
 import { producerIdRequest } from '../testkit/producers/producer-ids.ts';
@@ -168,7 +168,7 @@ export class Load {
   async recover(): Promise<void> {
     if (this.history.mayHaveLoss) return;
     this.#context.renewTimeLimit();
-    for (const topic of this.#topics) await untilInSync(this.brokers, topic);
+    for (const topic of this.#topics) await untilTopicInSync(this.brokers, topic);
     await this.untilWritten();
   }
 
@@ -244,9 +244,12 @@ export class Load {
     const { context, tasks } = this.#parts;
     const { nodes } = context.cluster;
     const { replicationFactor = Math.min(fewestForFailover, nodes.length) } = this.#options;
-    const optionalConfigs = { ...(replicationFactor > 1 && durability), 'segment.bytes': '1048576' };
+    const optionalConfigs = {
+      ...(replicationFactor > 1 && durableTopicSettings),
+      'segment.bytes': '1048576',
+    };
     await createTopic(this.brokers, { name, partitions: nodes.length, replicationFactor, optionalConfigs });
-    await untilInSync(this.brokers, name);
+    await untilTopicInSync(this.brokers, name);
 
     const brokers = new RoundBrokers(context, tasks);
     return nodes.map((_, index) => new KnownLog(new Partition(brokers, name, index), loadState, [], context));

@@ -13,8 +13,8 @@
 import type { Client } from '../../conformance/driver/client/client.ts';
 import { errorCodeOf } from '../../conformance/driver/client/response-errors.ts';
 import { busyCoordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
-import { untilDone } from '../../conformance/testkit/cluster/retries.ts';
-import { ClassicRequests, subscription } from '../../conformance/testkit/groups/classic-requests.ts';
+import { untilSucceeded } from '../../conformance/testkit/cluster/retries.ts';
+import { ClassicRequests, encodeSubscription } from '../../conformance/testkit/groups/classic-requests.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
@@ -24,7 +24,7 @@ async function asked<Name extends Api>(client: Client, request: Request<Name>): 
     const response = await client.call(...request);
     return { response, errorCode: errorCodeOf(request[0], response) };
   };
-  return (await untilDone(client, request[0], attempt, busyCoordinatorErrors)).response;
+  return (await untilSucceeded(client, request[0], attempt, busyCoordinatorErrors)).response;
 }
 
 /**
@@ -47,7 +47,7 @@ const offsetsOf = (name: string, committedOffset: bigint, committedMetadata: str
 /** One member joins, commits an offset of partition 0, and another offset when it is gone. */
 export async function writeGroup(client: Client, topic: string, groupId: string): Promise<void> {
   await client.coordinatorOf('group', groupId);
-  const protocols = [{ name: 'range', metadata: subscription(topic) }];
+  const protocols = [{ name: 'range', metadata: encodeSubscription(topic) }];
   const member = new ClassicRequests(groupId, {
     protocols,
     sessionTimeoutMs: 30_000,
@@ -89,7 +89,7 @@ export async function writeTransactions(
       TxnOffsetCommit: 2,
       EndTxn: 1,
     },
-    retry: async (api, attempt) => await untilDone(client, api, attempt, busyCoordinatorErrors),
+    retry: async (api, attempt) => await untilSucceeded(client, api, attempt, busyCoordinatorErrors),
   });
   await producer.init();
   for (const ending of [true, false, undefined]) {

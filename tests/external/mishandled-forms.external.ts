@@ -17,7 +17,7 @@ import type { ClientFeature } from '../../conformance/testkit/emulated-clients/c
 import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import {
-  decoded,
+  decodeRecording,
   type RecordedRequest,
   recordings,
 } from '../../conformance/testkit/emulated-clients/recorded.ts';
@@ -79,7 +79,7 @@ interface Broker {
 
 function drawBrokers(): Broker[] {
   const random = chanceOf(Number(values.seed), 'forms');
-  const requests = recordings.map(decoded).map((request) => ({ request, forms: formsOf(request) }));
+  const requests = recordings.map(decodeRecording).map((request) => ({ request, forms: formsOf(request) }));
   const all = [...new Set(requests.flatMap(({ forms }) => forms))];
   return Array.from({ length: brokers }, () => {
     const form = all.splice(random(all.length), 1)[0]!;

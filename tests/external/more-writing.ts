@@ -14,9 +14,14 @@ import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import {
   checkpointRows,
   createInSmallSegments,
-  textOf,
+  readText,
 } from '../../conformance/testkit/files/partition-directory.ts';
-import { messageSet, oldCodecs, three, wrapper } from '../../conformance/testkit/records/legacy-messages.ts';
+import {
+  messageSet,
+  oldCodecs,
+  threeMessages,
+  wrapMessages,
+} from '../../conformance/testkit/records/legacy-messages.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { codecNames } from '../../conformance/wire/compression.ts';
 import { writeGroup, writeTransactions } from './coordinators.ts';
@@ -76,12 +81,12 @@ function insistOnSuccess(topic: string, { errorCode }: { errorCode: number }): v
  * without a key.
  */
 async function writeOld(client: KafkaClient, topic: string): Promise<void> {
-  const set = three(await wallMs(client)).map((one, at) => ({ ...one, key: one.key ?? `k${at}` }));
+  const set = threeMessages(await wallMs(client)).map((one, at) => ({ ...one, key: one.key ?? `k${at}` }));
   const filler = 'x'.repeat(400);
   for (let round = 0; round < 4; round++) {
     for (const magic of [0, 1] as const) {
       const long = set.map((one, at) => ({ ...one, ...(at === round % 3 && { value: filler }) }));
-      const sets = [messageSet(magic, long), ...oldCodecs.map((codec) => wrapper(magic, codec, long))];
+      const sets = [messageSet(magic, long), ...oldCodecs.map((codec) => wrapMessages(magic, codec, long))];
       for (const bytes of sets) insistOnSuccess(topic, await client.produce(topic, 0, bytes, { version: 2 }));
     }
   }
@@ -105,7 +110,7 @@ async function untilCleaned(partner: Partner, topic: string): Promise<void> {
     }
     const last = before;
     before = await until(`${topic} is cleaned`, async () => {
-      const rows = checkpointRows(await textOf(disk, cleanerOffsets).catch(() => undefined), 3);
+      const rows = checkpointRows(await readText(disk, cleanerOffsets).catch(() => undefined), 3);
       const offset = rows?.find(([name]) => name === topic)?.[2];
       return offset === last ? undefined : offset;
     });

@@ -14,10 +14,10 @@ import {
   burstBytes,
   firstPartition,
   isThrottled,
-  rate,
+  quotaBytesPerSecond,
   Traffic,
 } from '../../conformance/testkit/security/quota-traffic.ts';
-import { ofClient, set } from '../../conformance/testkit/security/quotas.ts';
+import { clientEntity, quotaEntry } from '../../conformance/testkit/security/quotas.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { conclude } from '../support/external-session.ts';
@@ -65,15 +65,15 @@ interface Written {
 
 async function writeDirectory(partner: Partner): Promise<Written> {
   const { client } = partner;
-  const quota = { producer_byte_rate: rate };
+  const quota = { producer_byte_rate: quotaBytesPerSecond };
   const creations = [acl('team.', prefixed, allow), acl(denied, literal, deny), acl(revoked, literal, allow)];
   await succeeded(client, 'CreateAcls', 3, { creations });
   await succeeded(client, 'AlterUserScramCredentials', 0, {
     deletions: [],
     upsertions: [ann, bob, deleted].map(credential),
   });
-  const entries = [{ user: 'ann', ...ofClient('limited') }, ofClient('freed')].map((entity) =>
-    set(entity, quota),
+  const entries = [{ user: 'ann', ...clientEntity('limited') }, clientEntity('freed')].map((entity) =>
+    quotaEntry(entity, quota),
   );
   await succeeded(client, 'AlterClientQuotas', 1, { entries, validateOnly: false });
   const asAnn = await client.eventually(() => loggedIn(partner, ann), Boolean);
@@ -91,7 +91,7 @@ async function writeDirectory(partner: Partner): Promise<Written> {
   const deletions = [{ name: deleted.user, mechanism: scramCodes[deleted.name] }];
   await succeeded(client, 'AlterUserScramCredentials', 0, { deletions, upsertions: [] });
   await succeeded(client, 'AlterClientQuotas', 1, {
-    entries: [set(ofClient('freed'), { producer_byte_rate: null })],
+    entries: [quotaEntry(clientEntity('freed'), { producer_byte_rate: null })],
     validateOnly: false,
   });
   await partner.down('clean');

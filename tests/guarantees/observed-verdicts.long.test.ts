@@ -17,7 +17,7 @@ import {
   withOneFailedOperation,
 } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { partitionsOf } from '../../conformance/testkit/cluster/internal-topics.ts';
+import { listedPartitions } from '../../conformance/testkit/cluster/internal-topics.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {
   allProfiles,
@@ -120,7 +120,7 @@ test('a case that reassigns the internal topics leaves them with all replicas, f
         ...(await context.client.within(
           10_000,
           async () =>
-            (await partitionsOf(context.client, topic)).map(({ replicaNodes }) => replicaNodes.length),
+            (await listedPartitions(context.client, topic)).map(({ replicaNodes }) => replicaNodes.length),
           (found) => found.every((count) => count === 3),
         )),
       );

@@ -15,7 +15,7 @@ import { endedInTime } from '../../conformance/runner/scheduling/run-outcome.ts'
 import { summarise } from '../../conformance/runner/summary.ts';
 import { Brokers } from '../../conformance/testkit/cluster/brokers.ts';
 import { Partition } from '../../conformance/testkit/cluster/partition-requests.ts';
-import { commitRequest, offsetsOf } from '../../conformance/testkit/groups/commits.ts';
+import { commitRequest, topicsToCommit } from '../../conformance/testkit/groups/commits.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
@@ -182,7 +182,7 @@ test.each([
 test('a final read after a crash in the rounds does not call a late commit lost', async () => {
   const rest = async (context) => {
     const partition = new Partition(new Brokers(context), context.topicName());
-    const request = commitRequest(context, 'g', offsetsOf(partition.topic, 0, 1n));
+    const request = commitRequest(context, 'g', topicsToCommit(partition.topic, 0, 1n));
     await partition.brokers.firstUse(() => partition.brokers.findCoordinator('group', 'g'));
     const isCommitted = ({ topics }) => topics[0].partitions[0].errorCode === 0;
     await context.client.within(20_000, () => context.client.call(...request), isCommitted);

@@ -8,7 +8,7 @@
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
 import { Group } from '../../conformance/testkit/groups/classic-group.ts';
-import { subscription } from '../../conformance/testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../conformance/testkit/groups/classic-requests.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
 import { textBatch } from '../../conformance/testkit/records/batches.ts';
@@ -50,7 +50,7 @@ async function writeTransactions(client: Client): Promise<void> {
 
 /** The assignment of both partitions: the subscription, with the partitions before its user data. */
 const assignment = joinBytes([
-  subscription(topic).subarray(0, -4),
+  encodeSubscription(topic).subarray(0, -4),
   Buffer.from('00000002' + '00000000' + '00000001' + 'ffffffff', 'hex'),
 ]);
 
@@ -59,7 +59,7 @@ async function joinGroups(client: Client): Promise<void> {
   const group = new Group(client, 'readers', coordinator);
   const reader = await group.member({
     instanceId: client.version('JoinGroup') >= 5 ? 'reader-1' : undefined,
-    protocols: [{ name: 'range', metadata: subscription(topic) }],
+    protocols: [{ name: 'range', metadata: encodeSubscription(topic) }],
     sessionTimeoutMs: patienceMs,
   });
   await group.gather([reader]);

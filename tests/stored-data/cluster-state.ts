@@ -7,7 +7,7 @@
 import type { Client } from '../../conformance/driver/client/client.ts';
 import { produceBody } from '../../conformance/driver/client/data-requests.ts';
 import { preparation } from '../../conformance/driver/waits.ts';
-import { bytes, ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
+import { ClassicRequests, encodeText } from '../../conformance/testkit/groups/classic-requests.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
 import { textBatch } from '../../conformance/testkit/records/batches.ts';
 import type { RecordSpec } from '../../conformance/wire/batch.ts';
@@ -98,12 +98,12 @@ async function joinClassic(client: Client): Promise<void> {
     sessionTimeoutMs: 1_800_000,
     rebalanceTimeoutMs: 10_000,
     protocolType: 'example',
-    protocols: [{ name: 'range', metadata: bytes('subscription') }],
+    protocols: [{ name: 'range', metadata: encodeText('subscription') }],
   });
   const { memberId, generationId } = await accepted(client, ...member.joinRequest(3));
   member.id = memberId;
   member.generation = generationId;
-  const assignments = [{ memberId, assignment: bytes('assignment') }];
+  const assignments = [{ memberId, assignment: encodeText('assignment') }];
   await accepted(client, ...member.syncRequest(3, null, { assignments }));
   await accepted(client, ...member.commitRequest(7, TOPIC, 1n, { topics: offsetOf(0, 1n) }));
 }

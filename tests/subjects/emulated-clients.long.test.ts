@@ -15,7 +15,7 @@ import { Emulator } from '../../conformance/testkit/emulated-clients/emulator.ts
 import { features } from '../../conformance/testkit/emulated-clients/features.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import { prepareTopic } from '../../conformance/testkit/emulated-clients/preparation.ts';
-import { decoded, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
+import { decodeRecording, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { oddities } from '../real-clients/features/oddities.ts';
@@ -62,7 +62,7 @@ async function emulatedRequests(facts) {
 test.each(knownClients)('$name sends only forms that the real client has sent', limits, async (facts) => {
   const real = recordings
     .filter(({ client }) => client === facts.key)
-    .map(decoded)
+    .map(decodeRecording)
     .flatMap(formsOf);
   const emulated = new Set((await emulatedRequests(facts)).flatMap(formsOf));
   const others = [...emulated].filter((form) => !real.includes(form)).map((form) => `${facts.key} ${form}`);

@@ -13,7 +13,7 @@ import { entriesOf } from '../../conformance/reports/entries.ts';
 import { linesOf } from '../../conformance/reports/entry-text.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
-import { aBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import { CORRUPT_MESSAGE } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
@@ -105,7 +105,7 @@ const emptiedLog = defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     for (let count = 0; count < 5; count++)
-      await client.store(topic, 0, await aBatch(client, Uint8Array.of(count)));
+      await client.store(topic, 0, await oneRecordBatch(client, Uint8Array.of(count)));
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 5n }] }];
     await client.call('DeleteRecords', 1, { topics, timeoutMs: 15_000 });
     // These responses are nearer to the failure than the deletion.
@@ -113,7 +113,7 @@ const emptiedLog = defineCase({
 
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
-    const { baseOffset } = await client.store(topic, 0, await aBatch(client, Uint8Array.of(5)));
+    const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client, Uint8Array.of(5)));
     check('PRD-007', baseOffset, 'offset of the next record', 'offset').equals(5n);
   },
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { clientFeatures } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
-import { decoded, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
+import { decodeRecording, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
 import { recordedCase } from '../../conformance/testkit/emulated-clients/recorded-case.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { simRun } from '../support/sim-run.ts';
@@ -25,7 +25,7 @@ test('the cases send every recorded form', { timeout: 120_000 }, async () => {
     [],
   );
   const sent = new Set(requests.flatMap(formsOf));
-  const recorded = new Set(recordings.map(decoded).flatMap(formsOf));
+  const recorded = new Set(recordings.map(decodeRecording).flatMap(formsOf));
   expect([...recorded].filter((form) => !sent.has(form))).toEqual([]);
   expect(recorded.size).toBeGreaterThan(1_000);
 });

@@ -8,10 +8,10 @@ import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { askOnce } from '../../adapters/tcp/discover.ts';
 import { type CaseContext, defineCase } from '../../conformance/case.ts';
 import {
-  allBrokers,
   BROKER,
-  change,
+  clusterDefaultResource,
   SET,
+  sendConfigChanges,
   setBrokerConfigs,
 } from '../../conformance/testkit/admin/configs.ts';
 import { disableEligibleLeaders } from '../../conformance/testkit/admin/features.ts';
@@ -27,7 +27,10 @@ async function settingsIn(dataDirectory: string, configs: object[] = []) {
   try {
     const [host, port] = cluster.bootstrap[0].split(':');
     const ask = (api, version, body) => askOnce({ host, port: Number(port) }, 30_000, { api, version, body });
-    const [ofAll, ofOne] = [allBrokers, '1'].map((resourceName) => ({ resourceType: BROKER, resourceName }));
+    const [ofAll, ofOne] = [clusterDefaultResource, '1'].map((resourceName) => ({
+      resourceType: BROKER,
+      resourceName,
+    }));
     await ask('IncrementalAlterConfigs', 0, { resources: [{ ...ofAll, configs }] });
 
     const resources = [ofAll, ofOne].map((each) => ({ ...each, configurationKeys: null }));
@@ -46,10 +49,13 @@ async function settingsIn(dataDirectory: string, configs: object[] = []) {
 }
 
 async function changeSettings({ client, cluster }: CaseContext): Promise<void> {
-  await setBrokerConfigs(client, allBrokers, { 'log.retention.ms': '7654321', 'log.roll.ms': '7000' });
+  await setBrokerConfigs(client, clusterDefaultResource, {
+    'log.retention.ms': '7654321',
+    'log.roll.ms': '7000',
+  });
   // It also removes the settings of the broker that it does not name.
   const own = [BROKER, String(cluster.nodes[0]), [['log.cleaner.backoff.ms', SET, '12345']]] as const;
-  await change(client, [own], { api: 'AlterConfigs' });
+  await sendConfigChanges(client, [own], { api: 'AlterConfigs' });
   expect(await disableEligibleLeaders(client)).toBe(0);
 }
 

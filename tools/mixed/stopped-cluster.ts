@@ -6,7 +6,7 @@ import type { Cluster } from '../../conformance/driver/subject/cluster.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { treeOfNode } from '../../conformance/inspect/disk-tree.ts';
 import { metadataTopic } from '../../conformance/inspect/names.ts';
-import { segmentsOf } from '../../conformance/testkit/files/partition-directory.ts';
+import { readSegments } from '../../conformance/testkit/files/partition-directory.ts';
 import { logProblems, lostRecords, type ReplicaLog, sharedDifferences } from './replica-logs.ts';
 
 /** The number of acknowledged records, by topic and partition. */
@@ -59,7 +59,7 @@ async function storedLogs(
   nodes = cluster.nodes,
 ): Promise<ReplicaLog[]> {
   const logOf = async (node: number): Promise<ReplicaLog> => {
-    const segments = await segmentsOf(cluster.disk(node), topic, partition);
+    const segments = await readSegments(cluster.disk(node), topic, partition);
     return { node, batches: segments.flatMap(({ stream }) => stream.batches) };
   };
   return await Promise.all(nodes.map(logOf));

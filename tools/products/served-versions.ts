@@ -16,7 +16,7 @@ import { probeAll, type Session } from '../../conformance/driver/subject/session
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { ApiFacts } from '../../conformance/reports/traceability/verdict-file.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
-import { plainBody } from '../../conformance/testkit/cluster/raw-requests.ts';
+import { validBody } from '../../conformance/testkit/cluster/raw-requests.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import { messageOf, versionsOf } from '../../conformance/wire/schema.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
@@ -124,8 +124,8 @@ async function answerTo(session: Session, api: string, version: number): Promise
 function payloadOf(api: string, version: number): Uint8Array {
   if (api === 'UnregisterBroker') return encodeRequest(api, version, { brokerId: noBroker }, header);
   const fields = messageOf(`${api}Request`).fields.map(({ key }) => key);
-  const isPlain = Object.keys(plainBody(api, version)).every((key) => fields.includes(key));
-  return encodeRequest(api, version, isPlain ? plainBody(api, version) : {}, header);
+  const isPlain = Object.keys(validBody(api, version)).every((key) => fields.includes(key));
+  return encodeRequest(api, version, isPlain ? validBody(api, version) : {}, header);
 }
 
 function differenceOf(api: string, { advertised, served }: Versions): Record<string, ApiFacts> {

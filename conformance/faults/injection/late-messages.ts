@@ -8,7 +8,7 @@
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { describe as describeDirectories, move } from '../../testkit/admin/log-dirs.ts';
+import { describeLogDirs, moveToLogDir } from '../../testkit/admin/log-dirs.ts';
 import { ask } from '../questions/ask.ts';
 import type { Situation } from '../situation.ts';
 import { topicPartitionsOf } from '../workload/requests.ts';
@@ -66,7 +66,7 @@ export async function moveBetweenDirectories(situation: Situation): Promise<void
   const { client } = situation.context;
   const connection = await client.connect(situation.victim);
   const atVictim = { call: connection.call, version: client.version.bind(client) };
-  const directories = await describeDirectories(atVictim, topicPartitionsOf(situation.workload.intact));
+  const directories = await describeLogDirs(atVictim, topicPartitionsOf(situation.workload.intact));
   if (directories.length < 2) return situation.miss('a broker with two log directories');
 
   const moves = directories.flatMap(({ path: from, replicas }, at) =>
@@ -74,12 +74,12 @@ export async function moveBetweenDirectories(situation: Situation): Promise<void
   );
   const errorCodes: number[] = [];
   for (const { to, topic, partition } of moves)
-    errorCodes.push(...(await move(atVictim, to, topic, [partition])).values());
+    errorCodes.push(...(await moveToLogDir(atVictim, to, topic, [partition])).values());
   if (!errorCodes.includes(NONE)) situation.miss('an accepted move between log directories');
 
   await client.sleep(reactionMs);
   for (const { from, topic, partition } of moves.filter((_, at) => at % 2 === 0)) {
-    await move(atVictim, from, topic, [partition]);
+    await moveToLogDir(atVictim, from, topic, [partition]);
     const log = situation.workload.logs.find(
       (each) => each.partition.topic === topic && each.partition.index === partition,
     );

@@ -7,13 +7,19 @@
  * gets all other checks too.
  */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
-import { allBrokers, BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { assigned, aTopic } from '../../testkit/admin/topics.ts';
-import { askController, isListed, type View, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { BROKER, clusterDefaultResource, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { assignedTopic, newTopic } from '../../testkit/admin/topics.ts';
+import { askController, isListed, readTopicView, type View } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf, Partition } from '../../testkit/cluster/partition-requests.ts';
-import { aclsIn, allow, filterFor, textsOf } from '../../testkit/security/acls.ts';
-import { byName, component, ofClient, set, type Values } from '../../testkit/security/quotas.ts';
-import { deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
+import { aclsIn, aclTexts, allow, filterFor } from '../../testkit/security/acls.ts';
+import {
+  clientEntity,
+  matchName,
+  quotaEntry,
+  quotaFilter,
+  type Values,
+} from '../../testkit/security/quotas.ts';
+import { credentialDeletion, credentialUpsertion } from '../../testkit/security/scram-credentials.ts';
 import { reassign } from '../injection/moves.ts';
 import type { Situation } from '../situation.ts';
 import type { State } from '../workload/state.ts';
@@ -98,7 +104,7 @@ const outlineOf = ({ errorCode, topicId: id, partitions }: View): unknown =>
 /** Adds the query for a topic's Metadata, in place of an earlier one. */
 function askForTopic({ situation, queries }: Series, { name, state }: NamedTopic, expected?: unknown): void {
   const read = async (node: number): Promise<unknown> => {
-    const view = await viewOf(situation.brokers, name, node);
+    const view = await readTopicView(situation.brokers, name, node);
     return view && outlineOf(view);
   };
   queries.set(`the topic *-${state.name}`, { requirement: 'GUA-010', read, expected });
@@ -133,8 +139,8 @@ async function createTopic(series: Series, topic: NamedTopic): Promise<boolean> 
   const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
   askForTopic(series, topic);
 
-  const placed = assigned(topic.name, [[0, replicasFor(series.situation)]]);
-  for (const form of [placed, aTopic(topic.name, { replicationFactor: 3 })]) {
+  const placed = assignedTopic(topic.name, [[0, replicasFor(series.situation)]]);
+  for (const form of [placed, newTopic(topic.name, { replicationFactor: 3 })]) {
     const body = { topics: [{ ...form, configs }], timeoutMs, validateOnly: false };
     const response = await askController(brokers, 'CreateTopics', 7, body);
     if (response?.topics[0]?.errorCode !== NONE) continue;
@@ -155,7 +161,7 @@ async function createAgain(series: Series): Promise<void> {
 
   for (const node of brokers.running) {
     const isGone = async (): Promise<boolean> =>
-      (await viewOf(brokers, topic.name, node))?.partitions.length === 0 &&
+      (await readTopicView(brokers, topic.name, node))?.partitions.length === 0 &&
       (await new Partition(brokers, topic.name).fetch(node, 0n))?.errorCode !== NONE;
     if (!(await brokers.lastWithin(timeoutMs, isGone, Boolean))) return;
   }
@@ -188,12 +194,13 @@ async function addToWorkload(
 ): Promise<void> {
   const { workload, brokers, context, away } = series.situation;
   const before: (View | undefined)[] = [];
-  for (const node of brokers.running) before.push(await viewOf(brokers, series.topics.grown.name, node));
+  for (const node of brokers.running)
+    before.push(await readTopicView(brokers, series.topics.grown.name, node));
   const unlisted = away.filter((id) => before.every((view) => view && !isListed(view, id)));
   if (!(await create())) return;
 
   const view = await brokers.within(timeoutMs, async () => {
-    const found = await viewOf(brokers, name);
+    const found = await readTopicView(brokers, name);
     return (found?.partitions[index]?.leader ?? -1) >= 0 ? found : undefined;
   });
   const partition = view?.partitions[index];
@@ -216,7 +223,7 @@ async function reorderReplicas({ situation: { workload, brokers }, topics, queri
   if (!workload.offers('AlterPartitionReassignments')) return;
   const { name, state } = topics.grown;
   const read = async (node?: number): Promise<readonly number[] | undefined> =>
-    (await viewOf(brokers, name, node))?.partitions[0]?.replicas;
+    (await readTopicView(brokers, name, node))?.partitions[0]?.replicas;
 
   const reversed = (await read())?.toReversed();
   if (reversed && (await reassign(brokers, new Map([[{ partition: { topic: name, index: 0 } }, reversed]]))))
@@ -268,13 +275,13 @@ async function configureTopic({ situation, topics, queries }: Series, settings: 
 /** Sets a default of all brokers, unless the subject does not describe the former one. */
 async function setDefault({ situation, queries, undo }: Series, key: string, value: string): Promise<void> {
   if (!hasSettings(situation)) return;
-  const read = async (node: number) => await valueAt(situation, node, BROKER, allBrokers, key);
+  const read = async (node: number) => await valueAt(situation, node, BROKER, clusterDefaultResource, key);
   if (!undo.has(key)) {
     const before = await read(situation.brokers.running[0]!);
     if (before === undefined) return;
-    undo.set(key, async () => await alter(situation, BROKER, allBrokers, { [key]: before }));
+    undo.set(key, async () => await alter(situation, BROKER, clusterDefaultResource, { [key]: before }));
   }
-  if (await alter(situation, BROKER, allBrokers, { [key]: value }))
+  if (await alter(situation, BROKER, clusterDefaultResource, { [key]: value }))
     queries.set(`the default ${key} of all brokers`, { requirement: 'GUA-010', read });
 }
 
@@ -300,11 +307,11 @@ async function setQuotas({ situation, topics, queries, undo }: Series, values: V
   if (!workload.offers('AlterClientQuotas', 'DescribeClientQuotas')) return;
   const clientId = topics.passing.name;
   const send = async (changed: Values): Promise<boolean> => {
-    const body = { entries: [set(ofClient(clientId), changed)], validateOnly: false };
+    const body = { entries: [quotaEntry(clientEntity(clientId), changed)], validateOnly: false };
     return (await askController(brokers, 'AlterClientQuotas', 1, body))?.entries[0]?.errorCode === NONE;
   };
   const read = async (node: number): Promise<unknown> => {
-    const body = { components: [component('client-id', byName, clientId)], strict: true };
+    const body = { components: [quotaFilter('client-id', matchName, clientId)], strict: true };
     const response = await brokers.call(node, 'DescribeClientQuotas', body, 1);
     return response?.entries?.flatMap((entry) => entry.values.map(({ key }) => key)).sort();
   };
@@ -329,8 +336,11 @@ async function createCredentials({ situation, topics, queries, undo }: Series): 
     ['deleted', 'AUN-020'],
   ] as const) {
     const name = `${topics.passing.name}-${user}`;
-    const creation = { upsertions: [upsertion(name, 'SCRAM-SHA-256', `password of ${name}`)], deletions: [] };
-    const removal = { upsertions: [], deletions: [deletion(name, 'SCRAM-SHA-256')] };
+    const creation = {
+      upsertions: [credentialUpsertion(name, 'SCRAM-SHA-256', `password of ${name}`)],
+      deletions: [],
+    };
+    const removal = { upsertions: [], deletions: [credentialDeletion(name, 'SCRAM-SHA-256')] };
     const read = async (node: number): Promise<unknown> => {
       const response = await brokers.call(node, 'DescribeUserScramCredentials', { users: [{ name }] }, 0);
       if (response?.errorCode !== NONE) return undefined;
@@ -360,7 +370,7 @@ async function createAcls({ situation, topics, queries, undo }: Series): Promise
     const acl = allow({ principal: `User:${name}` }, 'Describe', 'Group', name);
     const read = async (node: number): Promise<unknown> => {
       const response = await brokers.call(node, 'DescribeAcls', filterFor(acl), 3);
-      return response?.errorCode === NONE ? textsOf(aclsIn(response)) : undefined;
+      return response?.errorCode === NONE ? aclTexts(aclsIn(response)) : undefined;
     };
 
     const response = await askController(brokers, 'CreateAcls', 3, { creations: [acl] });

@@ -6,8 +6,8 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { type FetchedRow, withoutError } from '../../testkit/cluster/partition-requests.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import type { Moments, Situation } from '../situation.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import {
@@ -58,7 +58,7 @@ export function metadata(situation: Situation): Moments {
           const of = `${log.name} at broker ${node}`;
           if (leader < 0) continue;
           if (!log.wasReassigned)
-            log.advise('ELE-034', `the replicas of ${of}`, sorted(replicas), sorted(log.replicas));
+            log.advise('ELE-034', `the replicas of ${of}`, sortedIds(replicas), sortedIds(log.replicas));
           log.advise('ELE-001', `whether the leader of ${of} is in the ISR`, isr.includes(leader), true);
 
           const inEpoch = `${log.name} in leader epoch ${leaderEpoch}`;
@@ -119,7 +119,7 @@ export function followers(situation: Situation): Moments {
         const options = { isolationLevel, partitionMaxBytes: 4_096 };
         for (const [log, row] of await fetchAll(node, workload.wellKnown, ({ nearEnd }) => nearEnd, options))
           log.observe(
-            succeeded(row),
+            withoutError(row),
             isolationLevel,
             node === situation.victim ? log.rules.agreesWithLeader : undefined,
           );

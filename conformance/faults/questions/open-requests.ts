@@ -9,7 +9,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { oldestApiVersions } from '../../driver/subject/session.ts';
-import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { batchesOf, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import type { Moments, Situation } from '../situation.ts';
 import type { WorkloadContext } from '../workload/context.ts';
 import type { KnownLog } from '../workload/known-log.ts';
@@ -82,7 +82,7 @@ export async function readDuring(
   const { brokers } = log.partition;
   const { leader } = await log.partition.untilLed();
   const node = follower ?? leader;
-  const offset = succeeded(await log.partition.listLatest(leader, { isolationLevel }))?.offset;
+  const offset = withoutError(await log.partition.listLatest(leader, { isolationLevel }))?.offset;
   const [connection] = offset === undefined ? [] : await brokers.acceptedConnections(node, 1);
   await connection?.send(...fetchAllRequest([log], () => offset!, { isolationLevel, maxWaitMs: longWaitMs }));
 
@@ -90,7 +90,7 @@ export async function readDuring(
   const reply = await connection?.receive(longWaitMs / 3);
   await connection?.close();
 
-  const row = reply?.kind === 'answer' ? succeeded(fetchedRows([log], reply.body).get(log)) : undefined;
+  const row = reply?.kind === 'answer' ? withoutError(fetchedRows([log], reply.body).get(log)) : undefined;
   if (row) log.observe(row, isolationLevel);
   if (reply?.kind !== 'timeout') return row && true;
   // The time decides only if the same broker has records for a new request.

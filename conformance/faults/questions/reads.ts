@@ -4,7 +4,7 @@
  * start offset `start`, last stable offset `stable` and high watermark `end`. `compare(row, requirement,
  * what, actual, expected)` notes a check, and takes an error in the response `row` for the actual value.
  */
-import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { batchesOf, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
@@ -94,7 +94,7 @@ export async function singleBatches({
     const begin = continuesAt(first, offset);
     const isInGap = begin !== undefined && begin >= offset && begin < next;
     compare(row, rule, `the first offset of a Fetch at ${offset}`, isInGap ? next : begin, next);
-    if (!succeeded(row)) return;
+    if (!withoutError(row)) return;
 
     compare(
       row,
@@ -176,7 +176,7 @@ export async function timestampLookups({
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
     const row = await log.partition.listOffset(leader, time);
     const expected = records.find(({ timestamp }) => timestamp >= time);
-    const isMissed = hasRemoved && time <= removedUpTo && succeeded(row)?.offset === -1n;
+    const isMissed = hasRemoved && time <= removedUpTo && withoutError(row)?.offset === -1n;
     if (isMissed && mayFindNothing) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
     const hasFoundMarker =

@@ -13,7 +13,7 @@ import { describedMs } from '../../testkit/cluster/broker-timers.ts';
 import {
   acceptedConfigs,
   createTopic,
-  durability,
+  durableTopicSettings,
   tryCreateTopic,
 } from '../../testkit/cluster/durable-topics.ts';
 import { ClientState, clientTable, type RoundClient, scriptTable, works } from './client-table.ts';
@@ -55,7 +55,7 @@ export class Clients extends ClientState {
     const { partition, context, replicationFactor } = this.#session;
     const { brokers, topic: name } = partition;
     const { nodes } = context.cluster;
-    const optionalConfigs = { ...(replicationFactor === 3 && durability), ...oldSetting };
+    const optionalConfigs = { ...(replicationFactor === 3 && durableTopicSettings), ...oldSetting };
     await createTopic(brokers, { name, partitions: 1, replicationFactor, optionalConfigs });
     const leader = await brokers.waitFor(preparation('the first acknowledged record'), () =>
       partition.atLeader(async (node) => ((await this.producers.write(node)) ? node : undefined)),
@@ -100,7 +100,7 @@ export class Clients extends ClientState {
       configs: limit,
     });
     session.secondTopicHasLimit = 'max.message.bytes' in accepted;
-    const optionalConfigs = { ...(replicationFactor === 3 && durability), ...accepted };
+    const optionalConfigs = { ...(replicationFactor === 3 && durableTopicSettings), ...accepted };
     if (
       (await tryCreateTopic(partition.brokers, { name, partitions, replicationFactor, optionalConfigs })) !==
       NONE

@@ -3,7 +3,7 @@
  * themselves: the runner sees every response, and compares it with the acknowledged records.
  */
 
-import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { batchesOf, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { nameOf } from '../workload/writers.ts';
 import type { Burst } from './producers.ts';
@@ -63,7 +63,7 @@ export class Consumers {
       if (error) this.refusedReads.set(node, `node ${node} answers Fetch at offset ${from} with ${error}`);
       else this.refusedReads.delete(node);
 
-      const row = succeeded(response?.responses[0]?.partitions[0]);
+      const row = withoutError(response?.responses[0]?.partitions[0]);
       if (row && isolationLevel === 1) this.lastStableOffset = Number(row.lastStableOffset);
       for (const { offset } of contents(batchesOf(row))) {
         const burst = this.#bursts.find(({ start, end }) => start <= offset && offset < end);

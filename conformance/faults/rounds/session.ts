@@ -20,7 +20,7 @@ import type { Unexpected } from '../../driver/endings.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
-import { withoutCreation } from '../../testkit/cluster/metadata.ts';
+import { metadataWithoutCreation } from '../../testkit/cluster/metadata.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
@@ -217,7 +217,7 @@ export class RoundSession extends ConcurrentClient {
     return [
       'Metadata',
       version,
-      names && version >= 4 ? withoutCreation(this.context.client, version, names) : { topics: null },
+      names && version >= 4 ? metadataWithoutCreation(this.context.client, version, names) : { topics: null },
     ];
   }
 

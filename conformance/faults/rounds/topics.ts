@@ -6,7 +6,7 @@
  * topic is deleted only if both of its creations were answered.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { ResponseOf } from '../../wire/messages.ts';
 import type { RoundSession } from './session.ts';
@@ -44,7 +44,7 @@ export class Topics {
     const { client, topicName } = this.#session.context;
     const api = 'CreateTopics';
     const name = topicName(`raced-${this.#attempts++}`);
-    const body = { topics: [aTopic(name, { numPartitions })], timeoutMs };
+    const body = { topics: [newTopic(name, { numPartitions })], timeoutMs };
     const responses = await Promise.all(
       nodes.map((node) => this.#session.ask(node, [api, client.version(api, 7), body])),
     );

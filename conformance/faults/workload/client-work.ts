@@ -5,7 +5,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
-import { succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { withoutError } from '../../testkit/cluster/partition-requests.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Logs } from './requests.ts';
 import { lower, type Workload } from './workload.ts';
@@ -117,7 +117,7 @@ export async function deleteRecords(
 
   for (const writer of idempotent) await writer.settle(log);
   const { leader } = await partition.untilLed();
-  const stable = succeeded(await log.partition.listLatest(leader, { isolationLevel: 1 }))?.offset ?? 0n;
+  const stable = withoutError(await log.partition.listLatest(leader, { isolationLevel: 1 }))?.offset ?? 0n;
   // Only a producer whose last batch is in the log must be known after a restart (IDM-007).
   for (const writer of transactional)
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();

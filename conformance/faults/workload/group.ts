@@ -9,7 +9,12 @@ import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';
-import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
+import {
+  commitRequest,
+  fetchedOffset,
+  offsetFetchRequest,
+  topicsToCommit,
+} from '../../testkit/groups/commits.ts';
 import type { Check } from './context.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Rules } from './rules.ts';
@@ -45,7 +50,7 @@ export class Group {
     await this.heartbeat(rules);
     const offset = ++this.#offset;
     const version = brokers.client.version('OffsetCommit', 8);
-    const topics = offsetsOf(partition.topic, partition.index, offset);
+    const topics = topicsToCommit(partition.topic, partition.index, offset);
     const request = this.#member.commitRequest(version, partition.topic, offset, { topics });
     const first = await coordinator.tryAsk(request);
     const errorCode = errorCodeOf('OffsetCommit', first ?? (await coordinator.ask(request)));
@@ -61,7 +66,7 @@ export class Group {
   async commitAt(node: number, partition: Partition): Promise<boolean> {
     const { brokers, key } = this.coordinator;
     const offset = ++this.#offset;
-    const request = commitRequest(brokers, key, offsetsOf(partition.topic, partition.index, offset));
+    const request = commitRequest(brokers, key, topicsToCommit(partition.topic, partition.index, offset));
     const response = await brokers.ask(node, ...request);
     const isAcknowledged = response !== undefined && !firstErrorOf(response);
 
@@ -75,7 +80,7 @@ export class Group {
   async offsetAt(node: number, { topic, index }: Partition): Promise<bigint | undefined> {
     const { brokers, key } = this.coordinator;
     const response = await brokers.ask(node, ...offsetFetchRequest(brokers, key, topic, [index]));
-    return response && !firstErrorOf(response) ? offsetIn(response, index) : undefined;
+    return response && !firstErrorOf(response) ? fetchedOffset(response, index) : undefined;
   }
 
   /**

@@ -9,7 +9,7 @@ import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/dat
 import { asList } from '../../driver/client/destinations.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import { hasWholeIsr, type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
 import {
   type FetchedRow,
   type ListedRow,
@@ -82,7 +82,7 @@ export function rowsByLog<Row>(logs: Logs, topics: unknown): ByLog<Row> {
 export async function describe(brokers: Brokers, logs: Logs, node?: number): Promise<ByLog<PartitionView>> {
   if (logs.length === 0) return new Map();
   const version = brokers.client.version('Metadata', 12);
-  const response = await brokers.call(node, 'Metadata', byName(version, topicsOf(logs)), version);
+  const response = await brokers.call(node, 'Metadata', metadataRequest(version, topicsOf(logs)), version);
   return mapped(
     rowsByLog<Parameters<typeof partitionView>[0]>(logs, response?.topics),
     (row, { partition }) => {

@@ -4,7 +4,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
-import { batchesOf, type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { batchesOf, type FetchedRow, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
 import type { KnownLog } from './known-log.ts';
@@ -61,7 +61,7 @@ export async function readFrom(
  * below it, nothing is lost: it reports LOF-002, and returns the expected start.
  */
 async function startOf(log: KnownLog, leader: number): Promise<bigint | undefined> {
-  const listed = succeeded(await log.partition.listEarliest(leader))?.offset;
+  const listed = withoutError(await log.partition.listEarliest(leader))?.offset;
   const after = log.recentExchanges();
   const { startAtMost } = log;
   if (listed === undefined || listed <= startAtMost || log.state.cleanup === 'retention') return listed;

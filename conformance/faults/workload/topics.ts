@@ -15,9 +15,9 @@ import {
   acceptedConfigs,
   askController,
   createTopic,
-  isLed,
+  hasAllLeaders,
   type PartitionView,
-  viewOf,
+  readTopicView,
 } from '../../testkit/cluster/durable-topics.ts';
 import type { WorkloadContext } from './context.ts';
 import { type Configs, isDurable, type State } from './state.ts';
@@ -89,8 +89,8 @@ export class Topics {
       const name = topicName(state.name);
       const { partitions } = await this.#brokers.waitFor(
         promised('GUA-003', `leaders for the new topic ${name}`),
-        async () => await viewOf(this.#brokers, name),
-        isLed,
+        async () => await readTopicView(this.#brokers, name),
+        hasAllLeaders,
       );
       const hasFactor = partitions[0]!.replicas.length === shapeOf(state).replicationFactor;
       if (hasFactor || state.replicas === first.replicas) topics.push({ state, name, partitions });

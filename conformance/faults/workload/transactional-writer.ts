@@ -11,7 +11,7 @@ import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Check } from './context.ts';
@@ -152,7 +152,7 @@ export class TransactionalWriter extends Writer {
       const groupId = this.group.key;
       await this.#requireSuccess(this.coordinator, this.#producer.addOffsetsRequest(groupId));
       this.#pendingOffset = ++this.#lastOffset;
-      const topics = offsetsOf(topic, 0, this.#pendingOffset);
+      const topics = topicsToCommit(topic, 0, this.#pendingOffset);
       await this.#requireSuccess(this.group, this.#producer.commitOffsetsRequest({ groupId, topics }));
     });
   }

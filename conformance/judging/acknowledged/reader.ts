@@ -21,8 +21,8 @@ import { runningNodes, type Session } from '../../driver/subject/session.ts';
 import { SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
-import { withoutCreation } from '../../testkit/cluster/metadata.ts';
-import { offsetsOf, requireStableIn } from '../../testkit/groups/commits.ts';
+import { metadataWithoutCreation } from '../../testkit/cluster/metadata.ts';
+import { requireStableIn, topicsToCommit } from '../../testkit/groups/commits.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { CommittedOffset } from './state/committed-offset.ts';
@@ -76,7 +76,7 @@ export class Reader extends FailoverClient {
   async describe(node: number, topics: readonly string[]): Promise<ResponseOf<'Metadata'> | undefined> {
     const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowestVersion(api) >= 13);
     const response = await this.#send(node, 'Metadata', needsIds ? 12 : 9, (version) =>
-      withoutCreation(this.client, version, topics),
+      metadataWithoutCreation(this.client, version, topics),
     );
     for (const { name, topicId, errorCode } of response?.topics ?? [])
       if (topicId && errorCode === NONE) this.#topicIds.set(name, topicId);
@@ -188,7 +188,7 @@ export class Reader extends FailoverClient {
       groupId,
       memberId: '',
       generationIdOrMemberEpoch: -1,
-      topics: offsetsOf(topic, partition, BigInt(offset)),
+      topics: topicsToCommit(topic, partition, BigInt(offset)),
     };
     const response = await this.#send(await this.#coordinatorOf(groupId), 'OffsetCommit', 8, () => body);
     return response?.topics[0]?.partitions[0]?.errorCode === NONE;

@@ -5,7 +5,7 @@
 
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientEvent } from '../../driver/subject/client-adapter.ts';
-import { type PartitionState, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { type PartitionState, partitionState, sortedIds } from '../../testkit/cluster/replicas.ts';
 import { textBatch } from '../../testkit/records/batches.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { BatchSpec, ParsedBatch } from '../../wire/batch.ts';
@@ -234,7 +234,7 @@ export class Topic {
   async #untilLed(replicas: readonly number[], partition: number): Promise<void> {
     const { client } = this.#context;
     const isThere = (state: PartitionState): boolean =>
-      state.leader === replicas[0] && sorted(state.replicas).join() === sorted(replicas).join();
+      state.leader === replicas[0] && sortedIds(state.replicas).join() === sortedIds(replicas).join();
     for (const node of this.brokers) {
       const connection = await client.connect(node);
       const state = await client.eventually(

@@ -7,7 +7,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
@@ -216,10 +216,10 @@ async function verifyDescription({ context, group }: State, step?: { version: nu
   );
   if (group.phase !== 'Stable') return;
   const found = asList(members).map(
-    (each) => `${each.memberId} ${text(each.memberMetadata)} ${text(each.memberAssignment)}`,
+    (each) => `${each.memberId} ${decodeText(each.memberMetadata)} ${decodeText(each.memberAssignment)}`,
   );
   const expected = group.all.map(
-    (one) => `${one.id} ${text(one.metadataFor(group.protocol))} ${one.assignment}`,
+    (one) => `${one.id} ${decodeText(one.metadataFor(group.protocol))} ${one.assignment}`,
   );
   context.check(
     'GRP-022.2',

@@ -4,7 +4,7 @@
  * member id.
  */
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
-import { ClassicRequests, subscription } from '../../testkit/groups/classic-requests.ts';
+import { ClassicRequests, encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import type { Request, RequestOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Sent } from '../scenarios/concurrent-requests.ts';
@@ -47,7 +47,7 @@ export class ClassicMember {
 
   /** The member's subscription for this protocol. */
   metadataFor(protocol: string): Uint8Array {
-    return subscription(`${this.topic}-${protocol}`);
+    return encodeSubscription(`${this.topic}-${protocol}`);
   }
 
   joinRequest(wanted: number): Request<'JoinGroup'> {

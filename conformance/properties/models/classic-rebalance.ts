@@ -5,8 +5,8 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
@@ -123,7 +123,7 @@ export class ClassicGroup {
         each.assignment = each === leftOut ? '' : `${each.topic} in ${each.generation}`;
     const assignments = this.all
       .filter((each) => assigns && each !== leftOut)
-      .map(({ id, assignment }) => ({ memberId: id, assignment: bytes(assignment) }));
+      .map(({ id, assignment }) => ({ memberId: id, assignment: encodeText(assignment) }));
     await this.#send(one, one.syncRequest(version, assignments));
     if (assigns) this.phase = 'Stable';
     if (this.phase !== 'Stable') return;
@@ -136,7 +136,7 @@ export class ClassicGroup {
     this.#context.check.success(
       requirement,
       'assignment of SyncGroup',
-      [errorCode, text(assignment ?? bytes(''))],
+      [errorCode, decodeText(assignment ?? encodeText(''))],
       one.assignment,
     );
   }
@@ -229,9 +229,11 @@ export class ClassicGroup {
     this.leader = all.find(({ id }) => id === leader);
     check('GRP-004.1', 'whether the leader is a member', this.leader !== undefined, true, 'cluster-state');
     check.oneOf('GRP-008.1', 'the protocol', this.protocol, this.favourites);
-    const expected = all.map((one) => `${one.id}: ${text(one.metadataFor(this.protocol))}`).sort();
+    const expected = all.map((one) => `${one.id}: ${decodeText(one.metadataFor(this.protocol))}`).sort();
     for (const [at, answer] of answers.entries()) {
-      const found = asList(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);
+      const found = asList(answer.members).map(
+        ({ memberId, metadata }) => `${memberId}: ${decodeText(metadata)}`,
+      );
       check(
         'GRP-004.2',
         'the members and their metadata',

@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { existingTopics } from '../../testkit/admin/topics.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { untilCommitted } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
@@ -292,7 +292,7 @@ const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { 
   const witness: Offset = { topic, partition: 0, offset: 1, metadata: '', leaderEpoch: -1 };
   for (const at of groups.keys()) await commitOffsets(state, at, [witness], newest);
   await context.client.deleteTopic(name);
-  await existing(context.client, [name], 0);
+  await existingTopics(context.client, [name], 0);
   topics[topic] = await newTopic(context, name);
   for (const [at, { offsets }] of groups.entries()) {
     for (const partition of partitions) offsets.delete(keyOf({ topic, partition }));

@@ -6,10 +6,10 @@
 import type { Content } from '../../testkit/records/batches.ts';
 import {
   type CompactedTopic,
-  dataOf,
+  dataRecords,
   earlyTombstones,
+  earlyTombstonesLabel,
   type Row,
-  removedEarly,
 } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
@@ -57,7 +57,7 @@ export function expectTombstones(
   found: readonly Content[],
 ): void {
   const last = [...new Map(records.map((record) => [record.key, record])).values()];
-  check('CMP-004', removedEarly, earlyTombstones(last, found), [], { consequence: 'records' });
+  check('CMP-004', earlyTombstonesLabel, earlyTombstones(last, found), [], { consequence: 'records' });
 }
 
 /** The offsets of the last record of each key that were not found. */
@@ -88,5 +88,5 @@ export async function leftAfterCleaning(table: CompactedTopic): Promise<bigint[]
   const survivors = new Set(offsetsOf(table.survivors));
   const superfluous = (found: readonly Content[]): bigint[] =>
     offsetsOf(found).filter((offset) => !survivors.has(offset));
-  return superfluous(dataOf(await table.readUntil((found) => superfluous(found).length === 0)));
+  return superfluous(dataRecords(await table.readUntil((found) => superfluous(found).length === 0)));
 }

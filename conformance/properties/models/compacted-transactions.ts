@@ -6,7 +6,7 @@
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { CompactedTopic, dataOf } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
@@ -68,7 +68,7 @@ async function verify({ context, table, transactions }: State): Promise<void> {
   );
   const lacking = lastOfKeysLacking(visible, found);
   // A tombstone that the log has, and that this consumer does not get, was not removed.
-  if (lacking.length > 0) expectTombstones(context, visible, dataOf(await table.read()));
+  if (lacking.length > 0) expectTombstones(context, visible, dataRecords(await table.read()));
   context.check(
     'CMP-006',
     'the offsets of last committed values that are missing',

@@ -4,7 +4,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { codecs } from '../../testkit/records/batches.ts';
-import { CompactedTopic, dataOf } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords } from '../../testkit/records/compacted-topic.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
@@ -28,7 +28,7 @@ const waitMs = oneOf(0, 0, 50, 120, 400);
 
 /** Reads the log, and checks its records, the last value of each key and its end against the model. */
 async function verify({ context, table }: State, lacking: RequirementId): Promise<void> {
-  const found = dataOf(await table.read());
+  const found = dataRecords(await table.read());
   expectUnchanged(context, table, found);
   expectTombstones(context, table.sent, found);
   context.check(

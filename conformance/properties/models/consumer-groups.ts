@@ -9,11 +9,11 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
-import { growResults } from '../../testkit/admin/create-partitions.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { sendCreatePartitions } from '../../testkit/admin/create-partitions.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
-import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
+import { consumerApis, consumerProtocolRelease } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
@@ -207,11 +207,11 @@ const commit = stepKind(
       groupId,
       memberId: step.flaw === 'unknown-member' ? 'unknown-member' : one.id,
       generationIdOrMemberEpoch: one.epoch + (step.flaw === 'later-epoch' ? 1 : 0),
-      topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
+      topics: topicsToCommit(topics[topic!]!.name, partition!, 0n),
     });
     // STALE_MEMBER_EPOCH and UNKNOWN_MEMBER_ID.
     const expected = { none: 0, 'later-epoch': 113, 'unknown-member': 25 }[step.flaw];
-    check.errorCode('CGP-010.1', 'OffsetCommit', onlyRow(answer.topics)?.errorCode, expected);
+    check.errorCode('CGP-010.1', 'OffsetCommit', onlyPartition(answer.topics)?.errorCode, expected);
   },
 );
 
@@ -220,7 +220,7 @@ const grow = stepKind(1, { topic: between(0, 1) }, async (state: State, step) =>
   const topic = state.topics[step.topic]!;
   if (client.versions('CreatePartitions') === undefined) return;
   await settleGroup(state);
-  if ((await growResults(client, [[topic.name, topic.partitions + 1]]))[0]?.errorCode !== 0) return;
+  if ((await sendCreatePartitions(client, [[topic.name, topic.partitions + 1]]))[0]?.errorCode !== 0) return;
   topic.partitions += 1;
   state.unassigned = 'CGP-012';
 });
@@ -300,7 +300,7 @@ export const consumerGroups: Model<State> = {
   why: 'No partition has two owners and none stays unassigned, whatever heartbeats the members send and in whatever order.',
   checks: ['CGP-003', 'CGP-001', 'CGP-002', 'CGP-005', 'CGP-010', 'CGP-012', 'CGP-013', 'CGP-021'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
   steps: {
     subscribe,
     beat,

@@ -4,7 +4,7 @@
  */
 import { electPreferred, moveMs, reassign } from '../../faults/injection/moves.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { isInSync, untilInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { isInSync, readTopicView, untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
@@ -45,7 +45,7 @@ export class Failover {
 
     for (const topic of this.#topics) {
       if (brokers.hasIncompleteIsr) return;
-      const view = await brokers.eventually(async () => await viewOf(brokers, topic), isInSync);
+      const view = await brokers.eventually(async () => await readTopicView(brokers, topic), isInSync);
       if (brokers.lastReturn === 'start')
         this.#context.check(
           'GUA-009',
@@ -54,7 +54,7 @@ export class Failover {
           true,
           'cluster-state',
         );
-      await untilInSync(brokers, topic);
+      await untilTopicInSync(brokers, topic);
     }
   }
 

@@ -11,10 +11,10 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import {
-  readResponse,
   type SessionRequest,
   type SessionResponse,
   sessionBody,
+  sessionResultOf,
 } from '../../testkit/records/fetch-session.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
@@ -68,7 +68,7 @@ async function fetchIn(state: State, epoch: number, request: SessionRequest = {}
   } = state;
   const names = new Map(version >= 13 ? [[await client.topicId(topic), topic]] : []);
   const body = await sessionBody(client, { id, epoch }, { ...request, version });
-  return readResponse(await connection.call('Fetch', version, body), names);
+  return sessionResultOf(await connection.call('Fetch', version, body), names);
 }
 
 async function closeSession(state: State): Promise<void> {

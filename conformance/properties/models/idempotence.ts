@@ -6,7 +6,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
-import { valuesOf } from '../../testkit/cluster/replicas.ts';
+import { recordValues } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -141,7 +141,7 @@ async function verify(
   partition: number,
   requirement: RequirementId,
 ): Promise<void> {
-  const found = valuesOf(await context.client.fetchAll(topic, partition));
+  const found = recordValues(await context.client.fetchAll(topic, partition));
   context.check(
     requirement,
     `the records of partition ${partition}`,

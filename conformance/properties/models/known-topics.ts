@@ -5,8 +5,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
-import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
+import { metadataWithoutCreation, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
@@ -68,10 +68,10 @@ async function describe(
 ): Promise<{ id?: unknown; shape: Shape }> {
   const { client } = context;
   const version = client.version('Metadata', 12);
-  const asked = withoutCreation(client, version, [slot.name]);
+  const asked = metadataWithoutCreation(client, version, [slot.name]);
   const found = topicNamed(await client.call('Metadata', version, asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
-  const settings = [...(hasSettings ? await described(client, TOPIC, slot.name, names) : [])]
+  const settings = [...(hasSettings ? await describeConfigs(client, TOPIC, slot.name, names) : [])]
     .filter(
       ([key, { value }]) =>
         [...values, invalid].includes(value as string) &&

@@ -10,8 +10,8 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import { UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
@@ -145,7 +145,7 @@ class GroupHistory {
       return;
     }
     const ids = ((member.joined.members ?? []) as readonly Tree[]).map(({ memberId }) => memberId as string);
-    const share = (id: string): Uint8Array => bytes(`${member.generation} ${id}`);
+    const share = (id: string): Uint8Array => encodeText(`${member.generation} ${id}`);
     await member.sendSync(Object.fromEntries(ids.map((id) => [id, share(id)])));
     consumer.phase = 'syncing';
   }
@@ -166,7 +166,7 @@ class GroupHistory {
       consumer.phase = 'joined';
     } else {
       const wanted = `${member.generation} ${member.id}`;
-      this.#context.check('GRP-015', 'the assignment of a member', text(answer.assignment), wanted);
+      this.#context.check('GRP-015', 'the assignment of a member', decodeText(answer.assignment), wanted);
       consumer.phase = 'stable';
     }
   }

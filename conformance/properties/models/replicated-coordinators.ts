@@ -8,7 +8,7 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, readTopicView } from '../../testkit/cluster/durable-topics.ts';
 import { partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { Commits, commitApis } from '../../testkit/groups/commits.ts';
@@ -170,7 +170,7 @@ async function partitionFor(state: State, step: Failing): Promise<Partition | un
   if (step.role === 'leader') return state.logs[step.producer]!.partition;
   const { brokers, key } = coordinatorFor(state, step);
   const topic = step.role === 'group-coordinator' ? '__consumer_offsets' : '__transaction_state';
-  const count = (await viewOf(brokers, topic))?.partitions.length ?? 0;
+  const count = (await readTopicView(brokers, topic))?.partitions.length ?? 0;
   return count === 0 ? undefined : new Partition(brokers, topic, partitionOfKey(key, count));
 }
 

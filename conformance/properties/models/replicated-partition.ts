@@ -18,8 +18,8 @@ import { type ByLog, produceAllRequest } from '../../faults/workload/requests.ts
 import { afterLoss, afterMove } from '../../faults/workload/rules.ts';
 import { Workload } from '../../faults/workload/workload.ts';
 import { noteProduced, Writer } from '../../faults/workload/writers.ts';
-import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
-import { partitionApis, produceTimeoutMs, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
+import { partitionApis, produceTimeoutMs, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { delayField } from '../scenarios/interruptions.ts';
@@ -98,7 +98,7 @@ async function listLatest({ context, latest }: State, log: KnownLog): Promise<vo
   const view = await log.partition.led();
   if (view === undefined) return;
   const { leader, leaderEpoch } = view;
-  const row = succeeded(await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch }));
+  const row = withoutError(await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch }));
   const before = latest.get(log);
   if (row === undefined || (before && before.leader !== leader && before.leaderEpoch >= leaderEpoch)) return;
   const offset = row.offset!;
@@ -245,7 +245,7 @@ export const replicatedPartition: Model<State> = {
       partitions: 2,
       replicationFactor: 3,
     }));
-    for (const view of (await untilInSync(brokers, topic!.name)).partitions) workload.add(topic!, view);
+    for (const view of (await untilTopicInSync(brokers, topic!.name)).partitions) workload.add(topic!, view);
     for (const node of brokers.running.slice(0, 2))
       workload.idempotent.push(new Writer(brokers, await producerIdFrom(brokers, node)));
     return { context, failover, workload, latest: new Map(), inFlight: new Map() };

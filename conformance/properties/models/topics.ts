@@ -7,9 +7,9 @@
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { growResults } from '../../testkit/admin/create-partitions.ts';
-import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
+import { DELETE, describeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { sendCreatePartitions } from '../../testkit/admin/create-partitions.ts';
+import { deleteTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -56,7 +56,7 @@ type Changing = ValuesOf<typeof changing>;
 async function offersSettings(context: ScenarioContext): Promise<boolean> {
   if (!serves(context, 'DescribeConfigs', 1)) return false;
   const topics = [
-    aTopic(context.topicName('probe'), { configs: names.map((key) => ({ name: key, value: values[0] })) }),
+    newTopic(context.topicName('probe'), { configs: names.map((key) => ({ name: key, value: values[0] })) }),
   ];
   const body = { topics, timeoutMs: 15_000, validateOnly: true };
   if (
@@ -122,7 +122,7 @@ function createRequest(
   isOnlyValidated = false,
 ): Request {
   const configs = hasSettings ? distinct(step.settings, (each) => each.name) : [];
-  const topics = [aTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
+  const topics = [newTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
   return [
     'CreateTopics',
     context.version('CreateTopics', step.version),
@@ -142,7 +142,7 @@ async function created(state: State, step: Creation): Promise<void> {
   // A setting of the deleted topic is reported once. The other checks then leave it out.
   for (const key of inherited) slot.mayReturn.add(key);
   await verify(state, 'GUA-002');
-  const entries = await described(state.context.client, TOPIC, slot.name, names);
+  const entries = await describeConfigs(state.context.client, TOPIC, slot.name, names);
   for (const key of inherited) {
     const isInherited = values.some((value) => value === entries.get(key)?.value);
     state.context.advise(
@@ -189,7 +189,7 @@ const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: Stat
   const { client, version } = state.context;
   const slot = state.slots[step.topic]!;
   const ask = async (): Promise<unknown> =>
-    (await deleteByName(client, version('DeleteTopics', step.version), [slot.name]))[0]?.errorCode;
+    (await deleteTopics(client, version('DeleteTopics', step.version), [slot.name]))[0]?.errorCode;
   await expectCode(state, 'TOP-010', slot.topic ? 0 : 3, ask);
   if (slot.topic?.id !== undefined) slot.formerIds.add(slot.topic.id);
   for (const key of slot.everSet) slot.ofDeleted.add(key);
@@ -206,7 +206,7 @@ async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> 
   const requirement = step.validateOnly ? 'TOP-033' : errorCode === 0 ? 'TOP-030' : 'TOP-013';
   const options = { version: version('CreatePartitions', step.version), validateOnly: step.validateOnly };
   const ask = async (): Promise<unknown> =>
-    (await growResults(client, [[topicName, step.count]], options))[0]?.errorCode;
+    (await sendCreatePartitions(client, [[topicName, step.count]], options))[0]?.errorCode;
   await expectCode(state, requirement, errorCode, ask);
   while (known && !step.validateOnly && known.records.length < step.count) known.records.push(0);
   await verify(state, requirement);

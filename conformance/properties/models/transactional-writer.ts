@@ -1,6 +1,7 @@
 /**
  * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients did
- * before KIP-890. `classic` has the highest version of each API for that, and `wanted` is a drawn version.
+ * before KIP-890. `versionsBeforeKip890` has the highest version of each API for that, and `wanted` is a
+ * drawn version.
  *
  * A coordinator that refuses a transaction which was open during a restart violates TXN-011. One that never
  * completes a transaction violates TXN-005. Other refusals make the case inconclusive.
@@ -11,14 +12,17 @@ import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { isRetriable, transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import type { CommittedTopics } from '../../testkit/groups/commits.ts';
-import { classic, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import {
+  TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { between } from '../scenarios/fields.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
 
-export const produceVersion = between(3, classic.Produce);
-export const endVersion = between(0, classic.EndTxn);
+export const produceVersion = between(3, versionsBeforeKip890.Produce);
+export const endVersion = between(0, versionsBeforeKip890.EndTxn);
 
 /** The transaction timeout, which outlasts any restart. */
 const transactionTimeoutMs = 600_000;
@@ -71,7 +75,10 @@ export class TransactionalWriter {
   }
 
   addRequest(partition: number, wanted: number): Request<'AddPartitionsToTxn'> {
-    const version = this.#context.version('AddPartitionsToTxn', Math.min(wanted, classic.AddPartitionsToTxn));
+    const version = this.#context.version(
+      'AddPartitionsToTxn',
+      Math.min(wanted, versionsBeforeKip890.AddPartitionsToTxn),
+    );
     return this.producer.addRequest([[this.#topic, partition]], version);
   }
 
@@ -108,7 +115,7 @@ export class TransactionalWriter {
   }
 
   /** Ends the open transaction, if there is one. Its markers may still be on their way afterwards. */
-  async end(committed: boolean, version: number = classic.EndTxn): Promise<void> {
+  async end(committed: boolean, version: number = versionsBeforeKip890.EndTxn): Promise<void> {
     const { open } = this;
     if (open === undefined) return;
     await this.producer.end(committed, this.#context.version('EndTxn', version));
@@ -118,7 +125,9 @@ export class TransactionalWriter {
   /** Repeats the last EndTxn until its markers are written. */
   async untilCompleted(): Promise<void> {
     if (this.last === undefined || this.open) return;
-    const { errorCode } = await this.ask(this.endRequest(this.last.result === 'committed', classic.EndTxn));
+    const { errorCode } = await this.ask(
+      this.endRequest(this.last.result === 'committed', versionsBeforeKip890.EndTxn),
+    );
     this.#context.check.errorCode('TXN-006.1', 'a repeated EndTxn', errorCode);
   }
 

@@ -13,10 +13,10 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -183,7 +183,7 @@ const writeWithout = stepKind(3, { partition }, async (state: State, step) => {
 
 const sendOffset = stepKind(
   4,
-  { producer, version: between(0, classic.TxnOffsetCommit) },
+  { producer, version: between(0, versionsBeforeKip890.TxnOffsetCommit) },
   async (state: State, step) => {
     const { context, topic, writers, sentOffsets } = state;
     if (['AddOffsetsToTxn', 'TxnOffsetCommit', 'OffsetFetch'].some((api) => !context.client.versions(api)))
@@ -191,7 +191,7 @@ const sendOffset = stepKind(
     state.groupId ??= (await findGroup(context)).id;
     const [writer, sent] = [writers[step.producer]!, sentOffsets[step.producer]!];
     const offset = BigInt(sent.length + 1);
-    await writer.sendOffsets(state.groupId, offsetsOf(topic, step.producer, offset), step.version);
+    await writer.sendOffsets(state.groupId, topicsToCommit(topic, step.producer, offset), step.version);
     sent.push({ offset, transaction: writer.begin() });
     await verifyOffset(state, step.producer);
   },
@@ -237,7 +237,7 @@ const endAndBegin = stepKind(
       open.result = step.commit ? 'committed' : 'aborted';
       if (errorCodeOf('AddPartitionsToTxn', added!) === NONE) writer.begin().partitions.add(step.partition);
     } else await writer.end(step.commit, step.version);
-    await write(state, { ...step, version: classic.Produce });
+    await write(state, { ...step, version: versionsBeforeKip890.Produce });
     await verifyAll(state, usualBlame);
   },
 );
@@ -267,7 +267,7 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
   }
   for (const at of open?.partitions ?? []) {
     const answer = await context.client.request(
-      ...former.produceRequest(at, await nextRecord(state, at), classic.Produce),
+      ...former.produceRequest(at, await nextRecord(state, at), versionsBeforeKip890.Produce),
     );
     context.check.errorCode(
       'TXN-003.2',

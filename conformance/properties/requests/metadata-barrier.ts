@@ -8,7 +8,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 const pauseMs = 50;
 const setting = 'retention.ms';
@@ -53,7 +53,7 @@ export class MetadataBarrier {
   async #changeAndAwait(): Promise<boolean> {
     const client = this.#client;
     const value = String(++this.#value);
-    const [errorCode] = await errorsOf(client, [[TOPIC, this.#topic, [[setting, SET, value]]]]);
+    const [errorCode] = await changeConfigs(client, [[TOPIC, this.#topic, [[setting, SET, value]]]]);
     if (errorCode !== NONE) return false;
     for (const connection of this.#connections) {
       const shows = async (): Promise<boolean> => {

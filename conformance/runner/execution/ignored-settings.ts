@@ -15,7 +15,7 @@ import {
   ignoredSettingsText,
   treatmentOfSettings,
 } from '../../testkit/admin/ignored-settings.ts';
-import { requireWork } from '../../testkit/records/control-topics.ts';
+import { requireBackgroundWork } from '../../testkit/records/control-topics.ts';
 import { decodeRequest } from '../../wire/request.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
@@ -53,7 +53,7 @@ function neededSettings({ transcript, client }: CaseRun): string[] {
 async function lacksAwaitedWork(run: CaseRun): Promise<boolean> {
   const { waitsFor = [] } = run.execution.definition;
   for (const work of waitsFor.filter((each) => each !== 'tiering')) {
-    await outcomeOf(requireWork(run.context, work), run);
+    await outcomeOf(requireBackgroundWork(run.context, work), run);
     if (run.client.preconditions.learnt[work] !== false) return false;
   }
   return true;

@@ -16,7 +16,7 @@ import type { Trace } from '../../judging/verdict/attempt.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { isAboutSetting, type UnmetPrecondition } from '../../judging/verdict/preconditions.ts';
 import { areLateOrExpired } from '../../judging/verdict/retry-rule.ts';
-import { requireWork } from '../../testkit/records/control-topics.ts';
+import { requireBackgroundWork } from '../../testkit/records/control-topics.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
 import { outcomeOf } from './case-outcome.ts';
 import type { CaseRun } from './case-run.ts';
@@ -135,7 +135,7 @@ async function missingWork(run: CaseRun, seen: Trace): Promise<UnmetPrecondition
   const { id, waitsFor = [] } = run.execution.definition;
   if (run.caseSubject.hasStoppedNode() || !mayLackWork(seen)) return undefined;
   for (const work of waitsFor.filter((each) => each !== 'tiering')) {
-    const { ending } = await outcomeOf(requireWork(run.context, work), run);
+    const { ending } = await outcomeOf(requireBackgroundWork(run.context, work), run);
     if (lastingError(run, ending)) return undefined;
     // The first test of a feature reports the missing work by its own check, which needs no retry.
     const isCause =

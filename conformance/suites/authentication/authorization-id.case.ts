@@ -3,7 +3,7 @@ import type { MechanismName } from '../../driver/sasl/mechanism.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
 import { scram } from '../../driver/sasl/scram.ts';
-import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
+import { acceptedLogin, saslApis, tryLogin } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/authorization-id',
@@ -26,8 +26,10 @@ export default defineCase({
       return scram({ name, user: ann.name, password: ann.password!, nonce: 'ktckNonce', authzid });
     };
 
-    expect('AUN-007', await attempt(context, actingAs(ann.name)), 'login with its own name').equals(accepted);
-    expect('AUN-007', (await attempt(context, actingAs(topicName('other')))).isServed, 'isServed').equals(
+    expect('AUN-007', await tryLogin(context, actingAs(ann.name)), 'login with its own name').equals(
+      acceptedLogin,
+    );
+    expect('AUN-007', (await tryLogin(context, actingAs(topicName('other')))).isServed, 'isServed').equals(
       false,
     );
   },

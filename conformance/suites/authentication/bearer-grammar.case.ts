@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { utf8 } from '../../driver/sasl/mechanism.ts';
 import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
-import { failed, saslApis } from '../../testkit/security/logins.ts';
+import { authenticationFailed, saslApis } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
 
 /** An hour in seconds, which is more than any difference between clocks. */
@@ -9,23 +9,23 @@ const hour = 3600;
 
 /**
  * First messages of an OAUTHBEARER login, each with its expected result. `|` stands for the separator byte 1,
- * and `$` for a valid token. `failed` is SASL_AUTHENTICATION_FAILED.
+ * and `$` for a valid token.
  */
 const messages: readonly (readonly [string, string])[] = [
   ['n,,|auth=Bearer $||', 'accepted'],
   ['n,,|auth=bEARER  $||', 'accepted'],
   ['n,,|one=a|auth=Bearer $|two=b||', 'accepted'],
-  ['|', failed],
-  ['n,,|auth=Bearer $|', failed],
-  ['n,,|auth=Bearer $|x', failed],
-  ['p=tls-unique,,|auth=Bearer $||', failed],
-  ['n|auth=Bearer $||', failed],
-  ['n,|auth=Bearer $||', failed],
-  ['n,,,|auth=Bearer $||', failed],
-  ['n,,x|auth=Bearer $||', failed],
-  ['n,,|one=a||', failed],
-  ['n,,|auth=Bearer $ x||', failed],
-  ['n,,|auth=Bearer $|one||', failed],
+  ['|', authenticationFailed],
+  ['n,,|auth=Bearer $|', authenticationFailed],
+  ['n,,|auth=Bearer $|x', authenticationFailed],
+  ['p=tls-unique,,|auth=Bearer $||', authenticationFailed],
+  ['n|auth=Bearer $||', authenticationFailed],
+  ['n,|auth=Bearer $||', authenticationFailed],
+  ['n,,,|auth=Bearer $||', authenticationFailed],
+  ['n,,x|auth=Bearer $||', authenticationFailed],
+  ['n,,|one=a||', authenticationFailed],
+  ['n,,|auth=Bearer $ x||', authenticationFailed],
+  ['n,,|auth=Bearer $|one||', authenticationFailed],
 ];
 
 const base64url = (text: string): string => Buffer.from(text).toString('base64url');

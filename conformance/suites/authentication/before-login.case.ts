@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { mechanismNames } from '../../driver/sasl/mechanism.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { plainBody } from '../../testkit/cluster/raw-requests.ts';
+import { validBody } from '../../testkit/cluster/raw-requests.ts';
 import { afterHandshake, isServed, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
@@ -27,7 +27,7 @@ export default defineCase({
       ['FindCoordinator', 'InitProducerId', 'ListGroups'].filter((one) => client.versions(one)),
       async (api) => {
         const version = client.version(api);
-        const reply = await (await security.connect()).tryRequest(api, version, plainBody(api, version));
+        const reply = await (await security.connect()).tryRequest(api, version, validBody(api, version));
         const isCarriedOut = reply.kind === 'answer' && firstErrorIn(reply.body) === NONE;
         expect('AUN-001.1', isCarriedOut, `${api} is served as the first request`).equals(false);
       },

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import type { ScramName } from '../../driver/sasl/scram.ts';
-import { failed, onAllBrokers, scramNames } from '../../testkit/security/logins.ts';
+import { authenticationFailed, onAllBrokers, scramNames } from '../../testkit/security/logins.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
-  deletion,
-  scramOf,
-  upsertion,
+  credentialDeletion,
+  credentialUpsertion,
+  scramLogin,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -27,23 +27,23 @@ export default defineCase({
       untestable('the subject does not offer both SCRAM mechanisms');
     const user = topicName('user');
     const expectLogins = async (name: ScramName, password: string, wanted: string, when: string) => {
-      const results = await onAllBrokers(context, scramOf(user, name, password), wanted);
+      const results = await onAllBrokers(context, scramLogin(user, name, password), wanted);
       expect('AUN-046', results, `logins with ${name} and the ${password} password ${when}`)
         .equals([wanted])
         .orStop();
     };
 
-    await alter(client, [upsertion(user, old, 'first')]);
+    await alterCredentials(client, [credentialUpsertion(user, old, 'first')]);
     await expectLogins(old, 'first', 'accepted', 'with one credential');
-    await expectLogins(fresh, 'first', failed, 'with one credential');
+    await expectLogins(fresh, 'first', authenticationFailed, 'with one credential');
 
-    await alter(client, [upsertion(user, fresh, 'second')]);
+    await alterCredentials(client, [credentialUpsertion(user, fresh, 'second')]);
     await expectLogins(fresh, 'second', 'accepted', 'with both credentials');
     await expectLogins(old, 'first', 'accepted', 'with both credentials');
-    await expectLogins(old, 'second', failed, 'with both credentials');
+    await expectLogins(old, 'second', authenticationFailed, 'with both credentials');
 
-    await alter(client, [], [deletion(user, old)]);
-    await expectLogins(old, 'first', failed, 'after the deletion');
+    await alterCredentials(client, [], [credentialDeletion(user, old)]);
+    await expectLogins(old, 'first', authenticationFailed, 'after the deletion');
     await expectLogins(fresh, 'second', 'accepted', 'after the deletion');
   },
 });

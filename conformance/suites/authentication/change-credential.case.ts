@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import { authenticationFailed, onAllBrokers } from '../../testkit/security/logins.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
-  deletion,
+  credentialDeletion,
+  credentialUpsertion,
   offeredScram,
-  scramOf,
-  upsertion,
+  scramLogin,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -22,10 +22,14 @@ export default defineCase({
     const name = await offeredScram(context);
     const user = topicName('user');
     const logins = (password: string, wanted: string) =>
-      onAllBrokers(context, scramOf(user, name, password), wanted);
+      onAllBrokers(context, scramLogin(user, name, password), wanted);
     const done = { [user]: [0] };
 
-    expect('AUN-017', await alter(client, [upsertion(user, name, 'first')]), 'results of the creation')
+    expect(
+      'AUN-017',
+      await alterCredentials(client, [credentialUpsertion(user, name, 'first')]),
+      'results of the creation',
+    )
       .equals(done)
       .orStop();
     expect('AUN-017', await logins('first', 'accepted'), 'logins with the first password').equals([
@@ -34,7 +38,7 @@ export default defineCase({
 
     expect(
       'AUN-017',
-      await alter(client, [upsertion(user, name, 'second', 4097)]),
+      await alterCredentials(client, [credentialUpsertion(user, name, 'second', 4097)]),
       'results of the replacement',
     )
       .equals(done)
@@ -42,11 +46,21 @@ export default defineCase({
     expect('AUN-017', await logins('second', 'accepted'), 'logins with the second password').equals([
       'accepted',
     ]);
-    expect('AUN-017', await logins('first', failed), 'logins with the replaced password').equals([failed]);
+    expect(
+      'AUN-017',
+      await logins('first', authenticationFailed),
+      'logins with the replaced password',
+    ).equals([authenticationFailed]);
 
-    expect('AUN-017', await alter(client, [], [deletion(user, name)]), 'results of the deletion')
+    expect(
+      'AUN-017',
+      await alterCredentials(client, [], [credentialDeletion(user, name)]),
+      'results of the deletion',
+    )
       .equals(done)
       .orStop();
-    expect('AUN-017', await logins('second', failed), 'logins after the deletion').equals([failed]);
+    expect('AUN-017', await logins('second', authenticationFailed), 'logins after the deletion').equals([
+      authenticationFailed,
+    ]);
   },
 });

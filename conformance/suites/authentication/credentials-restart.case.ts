@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import { authenticationFailed, onAllBrokers } from '../../testkit/security/logins.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
-  deletion,
+  credentialDeletion,
+  credentialUpsertion,
   offeredScram,
-  scramOf,
-  upsertion,
+  scramLogin,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -26,16 +26,21 @@ export default defineCase({
     const deleted = topicName('Aa');
     const kept = topicName('BB');
     const logins = (user: string, wanted: string) =>
-      onAllBrokers(context, scramOf(user, name, 'secret'), wanted);
-    await alter(client, [upsertion(deleted, name, 'secret'), upsertion(kept, name, 'secret')]);
+      onAllBrokers(context, scramLogin(user, name, 'secret'), wanted);
+    await alterCredentials(client, [
+      credentialUpsertion(deleted, name, 'secret'),
+      credentialUpsertion(kept, name, 'secret'),
+    ]);
     await logins(deleted, 'accepted');
-    await alter(client, [], [deletion(deleted, name)]);
-    await logins(deleted, failed);
+    await alterCredentials(client, [], [credentialDeletion(deleted, name)]);
+    await logins(deleted, authenticationFailed);
 
     await cluster.restart(cluster.nodes[0]!, 'clean');
     expect('AUN-021', await logins(kept, 'accepted'), 'logins of the user that was kept', {
       key: 'kept-user',
     }).equals(['accepted']);
-    expect('AUN-021', await logins(deleted, failed), 'logins of the deleted user').equals([failed]);
+    expect('AUN-021', await logins(deleted, authenticationFailed), 'logins of the deleted user').equals([
+      authenticationFailed,
+    ]);
   },
 });

@@ -8,12 +8,12 @@ import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
 import { scramNames } from '../../testkit/security/logins.ts';
 import {
-  alter,
+  alterCredentials,
   codesByUser,
   credentialApis,
-  describe,
+  credentialUpsertion,
+  describeCredentials,
   offeredScram,
-  upsertion,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -28,7 +28,10 @@ export default defineCase({
     const { client, security, expect, topicName } = context;
     const name = await offeredScram(context);
     const [ann, bob, nobody] = [topicName('ann'), topicName('bob'), topicName('nobody')];
-    await alter(client, [upsertion(ann, name, 'secret', 4100), upsertion(bob, name, 'secret')]);
+    await alterCredentials(client, [
+      credentialUpsertion(ann, name, 'secret', 4100),
+      credentialUpsertion(bob, name, 'secret'),
+    ]);
     const credentialsIn = ({ results }: DescribeUserScramCredentialsResponse, wanted: string): unknown[][] =>
       results
         .filter(({ user }) => user === wanted)
@@ -44,7 +47,7 @@ export default defineCase({
         'an empty list': [],
       }),
       async ([what, names]) => {
-        const response = await client.eventually(() => describe(client, names), hasBoth);
+        const response = await client.eventually(() => describeCredentials(client, names), hasBoth);
         expect(
           'AUN-019',
           [credentialsIn(response, ann), credentialsIn(response, bob)],
@@ -54,16 +57,16 @@ export default defineCase({
     );
     expect(
       'AUN-020',
-      codesByUser(await describe(client, [ann, nobody, bob, bob])),
+      codesByUser(await describeCredentials(client, [ann, nobody, bob, bob])),
       'error codes by user',
     ).equals({ [ann]: [NONE], [nobody]: [RESOURCE_NOT_FOUND], [bob]: [DUPLICATE_RESOURCE] });
 
     const { mechanisms } = await (await security.connect()).call('SaslHandshake', 1, { mechanism: name });
     const second = scramNames.find((other) => other !== name && mechanisms.includes(other));
     if (second === undefined) return;
-    await alter(client, [upsertion(ann, second, 'secret', 4101)]);
+    await alterCredentials(client, [credentialUpsertion(ann, second, 'secret', 4101)]);
     const both = await client.eventually(
-      async () => credentialsIn(await describe(client, [ann]), ann),
+      async () => credentialsIn(await describeCredentials(client, [ann]), ann),
       (found) => found.some(([code]) => code === scramCodes[second]),
       { timeoutMs: 20_000 },
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/subject/operations.ts';
-import { principalOf, tokenApis, tokenOf } from '../../testkit/security/delegation-tokens.ts';
+import { createToken, principalOf, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/describe-tokens',
@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
-    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    const token = await createToken(context, ann, { renewers: [principalOf(renewer)] });
     /** Describes the tokens as this user. Returns for each entry of Ann's token whether its HMAC is right. */
     const shownTo = async (account: Account): Promise<boolean[]> => {
       const { tokens } = await security.as(account).call('DescribeDelegationToken', 1, { owners: null });

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import {
+  createToken,
   lifetimeMs,
-  renew,
+  renewToken,
   tokenApis,
   tokenLogin,
-  tokenOf,
 } from '../../testkit/security/delegation-tokens.ts';
-import { attempt, waitForLogin } from '../../testkit/security/logins.ts';
+import { tryLogin, waitForLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -22,15 +22,15 @@ export default defineCase({
     const { client, security, expect } = context;
     const name = await offeredScram(context);
     const ann = await security.user();
-    const token = await tokenOf(context, ann, { maxLifetimeMs: 1n });
+    const token = await createToken(context, ann, { maxLifetimeMs: 1n });
     // The control: a later token works, so the brokers accept tokens and know the first one.
-    await waitForLogin(context, 'AUN-034', tokenLogin(name, await tokenOf(context, ann)));
+    await waitForLogin(context, 'AUN-034', tokenLogin(name, await createToken(context, ann)));
     await client.sleep(1_000);
 
-    expect('AUN-038', (await attempt(context, tokenLogin(name, token))).isServed, 'isServed').equals(false);
+    expect('AUN-038', (await tryLogin(context, tokenLogin(name, token))).isServed, 'isServed').equals(false);
     expect(
       'AUN-038',
-      (await renew(security.as(ann), token, lifetimeMs)).errorCode,
+      (await renewToken(security.as(ann), token, lifetimeMs)).errorCode,
       'errorCode',
     ).isOneOfErrors(['DELEGATION_TOKEN_EXPIRED', 'DELEGATION_TOKEN_NOT_FOUND']);
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { afterHandshake, endOf, saslApis } from '../../testkit/security/logins.ts';
+import { afterHandshake, nextFrameOutcome, saslApis } from '../../testkit/security/logins.ts';
 
 /** The default of sasl.server.max.receive.size. */
 const limitBytes = 524_288;
@@ -24,9 +24,11 @@ export default defineCase({
       [await security.connect(), await afterHandshake(context, 'PLAIN')],
       async (connection) => {
         await connection.sendBytes(size);
-        expect('AUN-010', await endOf(connection), 'the connection after the size of a large frame').equals(
-          'closed',
-        );
+        expect(
+          'AUN-010',
+          await nextFrameOutcome(connection),
+          'the connection after the size of a large frame',
+        ).equals('closed');
       },
     );
 

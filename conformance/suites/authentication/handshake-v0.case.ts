@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
 import type { Account } from '../../driver/subject/operations.ts';
-import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
+import { acceptedLogin, saslApis, tryLogin } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/handshake-v0',
@@ -17,9 +17,9 @@ export default defineCase({
     const name = axis.mechanism as 'PLAIN' | 'SCRAM-SHA-256';
     const ann = await security.user(name);
     const tried = async (account: Account) =>
-      await attempt(context, await security.mechanism(account, name), { handshakeVersion: 0 });
+      await tryLogin(context, await security.mechanism(account, name), { handshakeVersion: 0 });
 
-    expect('AUN-008.1', await tried(ann), 'login with the password').equals(accepted);
+    expect('AUN-008.1', await tried(ann), 'login with the password').equals(acceptedLogin);
     if (name === 'PLAIN') {
       const connection = await security.connect();
       await connection.call('SaslHandshake', 0, { mechanism: name });

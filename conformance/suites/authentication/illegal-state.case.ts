@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { afterHandshake, endOf, isServed, saslApis } from '../../testkit/security/logins.ts';
+import { afterHandshake, isServed, nextFrameOutcome, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/illegal-state',
@@ -20,7 +20,7 @@ export default defineCase({
       expect('AUN-003', (await half.call('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
         'ILLEGAL_SASL_STATE',
       );
-      expect('AUN-003', await endOf(half), 'the connection after the error').equals('closed');
+      expect('AUN-003', await nextFrameOutcome(half), 'the connection after the error').equals('closed');
     };
     const afterLogin = async (): Promise<void> => {
       const connection = await security.connect();

@@ -8,11 +8,11 @@ import {
 import { defineCase } from '../../case.ts';
 import type { Upsertion } from '../../testkit/security/scram-credentials.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
-  deletion,
+  credentialDeletion,
+  credentialUpsertion,
   offeredScram,
-  upsertion,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -33,7 +33,7 @@ export default defineCase({
       topicName('twice'),
       topicName('missing'),
     ];
-    const upsertionOf = (user: string): Upsertion => upsertion(user, name, 'secret');
+    const upsertionOf = (user: string): Upsertion => credentialUpsertion(user, name, 'secret');
     const upsertions = [
       upsertionOf(''),
       { ...upsertionOf(weak), iterations: 4095 },
@@ -45,7 +45,7 @@ export default defineCase({
 
     expect(
       'AUN-018.1',
-      await alter(client, upsertions, [deletion(missing, name)]),
+      await alterCredentials(client, upsertions, [credentialDeletion(missing, name)]),
       'error codes by user',
       'error',
     ).equals({

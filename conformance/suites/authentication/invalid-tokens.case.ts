@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import {
   askForToken,
-  expire,
+  createToken,
+  expireToken,
   lifetimeMs,
   principalOf,
-  renew,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
@@ -22,7 +22,7 @@ export default defineCase({
     const { client, security, expect } = context;
     const ann = await security.user();
     const owning = security.as(ann);
-    const token = await tokenOf(context, ann);
+    const token = await createToken(context, ann);
     const renewers = [principalOf(ann), { principalType: 'Group', principalName: 'ktck' }];
     expect(
       'AUN-057',
@@ -30,7 +30,7 @@ export default defineCase({
       'error code for a group as renewer',
     ).isError('INVALID_PRINCIPAL_TYPE');
 
-    await whenKnown(context, () => renew(owning, token, lifetimeMs));
+    await retryWhileTokenUnknown(context, () => renewToken(owning, token, lifetimeMs));
     const secret = token.hmac as Uint8Array;
     const secrets = {
       'no bytes': new Uint8Array(0),
@@ -38,13 +38,16 @@ export default defineCase({
       'the inverted secret': secret.map((byte) => ~byte),
     };
     for (const [what, hmac] of Object.entries(secrets))
-      await context.eachExample(Object.entries({ renew, expire }), async ([api, change]) => {
-        expect(
-          'AUN-057',
-          (await change(owning, { hmac }, lifetimeMs)).errorCode,
-          `error code of ${api} with ${what}`,
-        ).isError('DELEGATION_TOKEN_NOT_FOUND');
-      });
+      await context.eachExample(
+        Object.entries({ renew: renewToken, expire: expireToken }),
+        async ([api, change]) => {
+          expect(
+            'AUN-057',
+            (await change(owning, { hmac }, lifetimeMs)).errorCode,
+            `error code of ${api} with ${what}`,
+          ).isError('DELEGATION_TOKEN_NOT_FOUND');
+        },
+      );
     await client.expectAlive();
   },
 });

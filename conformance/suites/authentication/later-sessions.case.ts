@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { brokersRequest, isServed, resultOf, saslApis } from '../../testkit/security/logins.ts';
+import { brokersRequest, isServed, loginResultOf, saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 
@@ -26,7 +26,7 @@ export default defineCase({
     for (const which of ['second', 'third']) {
       await client.sleep(sessionMs / 2);
       const outcome = await logIn(renewed, mechanism);
-      expect('AUN-027', resultOf(outcome), `${which} login`).equals('accepted').orStop();
+      expect('AUN-027', loginResultOf(outcome), `${which} login`).equals('accepted').orStop();
       expect(
         'AUN-025',
         outcome.kind === 'accepted' ? outcome.sessionLifetimeMs : 0,
@@ -41,7 +41,7 @@ export default defineCase({
       'a request after the third session',
     ).isClosed();
     const guess = await logIn(guessing, plain(ann.name, `${ann.password}x`));
-    expect('AUN-051', resultOf(guess), 'second login with a wrong password').notEquals('accepted');
+    expect('AUN-051', loginResultOf(guess), 'second login with a wrong password').notEquals('accepted');
     expect('AUN-051', await isServed(guessing), 'Metadata is served afterwards').equals(false);
   },
 });

@@ -3,13 +3,13 @@ import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/subject/operations.ts';
 import type { Token } from '../../testkit/security/delegation-tokens.ts';
 import {
-  entriesFor,
+  createToken,
+  describeTokens,
   lifetimeMs,
   principalOf,
-  renew,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
 /** The fields of an ACL that allows a literal resource name from any host. */
@@ -32,11 +32,15 @@ export default defineCase({
     const [ann, bob, renewer] = [await security.user(), await security.user(), await security.user()];
     const renewers = [principalOf(renewer)];
     const tokens: Token[] = [];
-    for (const owner of [ann, ann, bob]) tokens.push(await tokenOf(context, owner, { renewers }));
+    for (const owner of [ann, ann, bob]) tokens.push(await createToken(context, owner, { renewers }));
     const listed = (account: Account, owners: Account[] | null, wanted: boolean[]): Promise<boolean[]> =>
       client.eventually(
         async () => {
-          const entries = await entriesFor(security.as(account), tokens, owners?.map(principalOf) ?? null);
+          const entries = await describeTokens(
+            security.as(account),
+            tokens,
+            owners?.map(principalOf) ?? null,
+          );
           return entries.map((entry) => entry !== undefined);
         },
         (found) => found.join() === wanted.join(),
@@ -65,7 +69,9 @@ export default defineCase({
     ];
     await context.eachRequiredExample(permissions, async ([what, account, wanted]) => {
       expect('AUN-056', await listed(account, null, wanted), `tokens listed with ${what}`).equals(wanted);
-      const renewal = await whenKnown(context, () => renew(security.as(account), tokens[0]!, lifetimeMs));
+      const renewal = await retryWhileTokenUnknown(context, () =>
+        renewToken(security.as(account), tokens[0]!, lifetimeMs),
+      );
       expect('AUN-056.2', renewal.errorCode, `error code of a renewal with ${what}`, 'error').notEquals(NONE);
     });
   },

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { accepted, attempt, refused } from '../../testkit/security/logins.ts';
+import { acceptedLogin, refusedLogin, tryLogin } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
-import { loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import { loginSettings, passwords, requireSaslListener, settingsApis } from './login-settings.ts';
 
 /** An hour in seconds. The listener allows a clock skew of two hours. */
 const hour = 3600;
@@ -21,14 +21,18 @@ export default defineCase({
     // outside comments define users. For OAUTHBEARER, the user is in the claim `name`, and the claim `roles`
     // must have `read` and `write`.
     const { client, expect } = context;
-    await needListener(context);
+    await requireSaslListener(context);
     await context.eachExample(Object.entries(passwords), async ([user, password]) => {
-      expect('AUN-058', await attempt(context, plain(user, password)), `login of ${user}`).equals(accepted);
+      expect('AUN-058', await tryLogin(context, plain(user, password)), `login of ${user}`).equals(
+        acceptedLogin,
+      );
     });
     await context.eachExample(
       Object.entries({ dora: 'in a comment', emil: 'another option' }),
       async ([user, password]) => {
-        expect('AUN-058', await attempt(context, plain(user, password)), `login of ${user}`).equals(refused);
+        expect('AUN-058', await tryLogin(context, plain(user, password)), `login of ${user}`).equals(
+          refusedLogin,
+        );
       },
     );
 

@@ -2,7 +2,7 @@ import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/err
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import type { MechanismName } from '../../driver/sasl/mechanism.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Acls, aclApis, allow } from '../../testkit/security/acls.ts';
 import { saslApis, scramNames } from '../../testkit/security/logins.ts';
 
@@ -28,7 +28,7 @@ export default defineCase({
       const connection = await security.connect();
       if ((await logIn(connection, mechanism)).kind !== 'accepted')
         untestable('the subject refuses the login');
-      const response = await connection.call('Metadata', 4, byName(4, topics));
+      const response = await connection.call('Metadata', 4, metadataRequest(4, topics));
       await connection.close();
       return topics.map((topic) => topicNamed(response, topic)?.errorCode === TOPIC_AUTHORIZATION_FAILED);
     };

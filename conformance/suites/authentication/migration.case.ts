@@ -2,8 +2,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
-import { alter, deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
+import { expectMetadataCopied, migrationEnabled, restartWith } from '../../testkit/admin/migration.ts';
+import {
+  alterCredentials,
+  credentialDeletion,
+  credentialUpsertion,
+} from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const mechanism = 'SCRAM-SHA-256';
@@ -25,20 +29,20 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const [old, added] = [topicName('old'), topicName('added')];
-    await alter(client, [upsertion(old, mechanism, 'secret')]);
+    await alterCredentials(client, [credentialUpsertion(old, mechanism, 'secret')]);
 
-    await cluster.start(cluster.controller!, migrates);
-    for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await expectCopied(context, zookeeper);
+    await cluster.start(cluster.controller!, migrationEnabled);
+    for (const node of cluster.nodes) await restartWith(context, node, migrationEnabled);
+    await expectMetadataCopied(context, zookeeper);
 
-    const add = () => alter(client, [upsertion(added, mechanism, 'secret')]);
+    const add = () => alterCredentials(client, [credentialUpsertion(added, mechanism, 'secret')]);
     await client.waitFor(
       promised('AUN-042', 'a new credential to be accepted during the migration'),
       add,
       (codes) => codes[added]?.[0] === 0,
     );
     // The controller deletes only a credential that it has.
-    const codes = await alter(client, [], [deletion(old, mechanism)]);
+    const codes = await alterCredentials(client, [], [credentialDeletion(old, mechanism)]);
     expect('AUN-042', codes, 'results of the deletion during the migration', 'error').equals({
       [old]: [NONE],
     });

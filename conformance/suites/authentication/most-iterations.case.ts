@@ -1,6 +1,11 @@
 import { NONE, UNACCEPTABLE_CREDENTIAL } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { alter, credentialApis, offeredScram, upsertion } from '../../testkit/security/scram-credentials.ts';
+import {
+  alterCredentials,
+  credentialApis,
+  credentialUpsertion,
+  offeredScram,
+} from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/most-iterations',
@@ -14,8 +19,11 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const name = await offeredScram(context);
     const [at, above] = [topicName('at'), topicName('above')];
-    const upsertions = [upsertion(at, name, 'secret', 16_384), upsertion(above, name, 'secret', 16_385)];
-    expect('AUN-048', await alter(client, upsertions), 'error codes by user').equals({
+    const upsertions = [
+      credentialUpsertion(at, name, 'secret', 16_384),
+      credentialUpsertion(above, name, 'secret', 16_385),
+    ];
+    expect('AUN-048', await alterCredentials(client, upsertions), 'error codes by user').equals({
       [at]: [NONE],
       [above]: [UNACCEPTABLE_CREDENTIAL],
     });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
-import { accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
+import { acceptedLogin, refusedLogin, saslApis, tryLogin } from '../../testkit/security/logins.ts';
 
 /** An hour in seconds, which is more than any difference between clocks. */
 const hour = 3600;
@@ -17,19 +17,21 @@ export default defineCase({
     const { name: sub } = await security.user('OAUTHBEARER');
     const nowSeconds = Math.floor((await client.now()).wallMs / 1000);
     const tried = (claims: Record<string, unknown>, extensions = {}) =>
-      attempt(context, oauthBearer(unsecuredToken(claims), { extensions }));
+      tryLogin(context, oauthBearer(unsecuredToken(claims), { extensions }));
 
     expect('AUN-022', await tried({ sub, exp: nowSeconds + hour }), 'login with a valid token').equals(
-      accepted,
+      acceptedLogin,
     );
     expect(
       'AUN-022',
       await tried({ sub, exp: nowSeconds + hour }, { ktck: 'a b' }),
       'login with an unknown extension',
-    ).equals(accepted);
+    ).equals(acceptedLogin);
     expect('AUN-023', await tried({ sub, exp: nowSeconds - hour }), 'login with an expired token').equals(
-      refused,
+      refusedLogin,
     );
-    expect('AUN-023', await tried({ exp: nowSeconds + hour }), 'login without a subject').equals(refused);
+    expect('AUN-023', await tried({ exp: nowSeconds + hour }), 'login without a subject').equals(
+      refusedLogin,
+    );
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { utf8 } from '../../driver/sasl/mechanism.ts';
-import { afterHandshake, replyTo, saslApis } from '../../testkit/security/logins.ts';
+import { afterHandshake, saslApis, sendAuthenticate } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/plain-malformed',
@@ -23,7 +23,7 @@ export default defineCase({
     };
     await context.eachExample(Object.entries(tokens), async ([what, token]) => {
       const connection = await afterHandshake(context, 'PLAIN');
-      const isAccepted = (await replyTo(connection, utf8(token))) !== undefined;
+      const isAccepted = (await sendAuthenticate(connection, utf8(token))) !== undefined;
       expect('AUN-006', isAccepted, `a token with ${what} is accepted`).equals(false);
     });
     await client.expectAlive();

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
+import { acceptedLogin, refusedLogin, saslApis, tryLogin } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/plain',
@@ -15,15 +15,19 @@ export default defineCase({
     const ann = await security.user('PLAIN');
     const password = ann.password!;
     const tried = (user: string, given: string) =>
-      attempt(context, plain(user, given), { authenticateVersion: Number(axis.version) });
+      tryLogin(context, plain(user, given), { authenticateVersion: Number(axis.version) });
 
     expect(
       'AUN-005',
       await tried(ann.name, password.slice(0, -1)),
       'login with the beginning of the password',
-    ).equals(refused);
-    expect('AUN-005', await tried(ann.name, `${password}x`), 'login with a longer password').equals(refused);
-    expect('AUN-005', await tried(topicName('nobody'), password), 'login of an unknown user').equals(refused);
-    expect('AUN-004', await tried(ann.name, password), 'login with the password').equals(accepted);
+    ).equals(refusedLogin);
+    expect('AUN-005', await tried(ann.name, `${password}x`), 'login with a longer password').equals(
+      refusedLogin,
+    );
+    expect('AUN-005', await tried(topicName('nobody'), password), 'login of an unknown user').equals(
+      refusedLogin,
+    );
+    expect('AUN-004', await tried(ann.name, password), 'login with the password').equals(acceptedLogin);
   },
 });

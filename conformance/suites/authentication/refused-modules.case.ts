@@ -1,8 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
-import { needListener, ofPlain, plainModule, settingsApis } from './login-settings.ts';
+import { plainModule, plainPrefix, requireSaslListener, settingsApis } from './login-settings.ts';
 
-const [jaas, handler] = [`${ofPlain}sasl.jaas.config`, `${ofPlain}sasl.server.callback.handler.class`];
+const [jaas, handler] = [
+  `${plainPrefix}sasl.jaas.config`,
+  `${plainPrefix}sasl.server.callback.handler.class`,
+];
 
 const valid = {
   [jaas]: `${plainModule} required user_ann="a";`,
@@ -27,7 +30,7 @@ export default defineCase({
 
   async run(context) {
     const { cluster, expect, untestable } = context;
-    await needListener(context);
+    await requireSaslListener(context);
     const [node] = cluster.nodes as [number];
     await cluster.stop(node, 'clean');
     for (const [what, changes] of Object.entries(invalid)) {

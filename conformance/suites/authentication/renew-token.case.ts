@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import {
-  expire,
+  createToken,
+  expireToken,
   lifetimeMs,
   principalOf,
-  renew,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
@@ -22,10 +22,12 @@ export default defineCase({
     // gets the maximum. A third user can neither renew nor expire the token.
     const { security, expect } = context;
     const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
-    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    const token = await createToken(context, ann, { renewers: [principalOf(renewer)] });
     const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
 
-    const shortened = await whenKnown(context, () => renew(security.as(ann), token, lifetimeMs / 2n));
+    const shortened = await retryWhileTokenUnknown(context, () =>
+      renewToken(security.as(ann), token, lifetimeMs / 2n),
+    );
     expect('AUN-041.1', shortened.errorCode, 'errorCode').isError('NONE').orStop();
     // The clock of another broker may be a little behind.
     expect('AUN-035', shortened.expiryTimestampMs, 'expiryTimestampMs', 'time').holds(
@@ -33,16 +35,19 @@ export default defineCase({
       'about half way to the maximum time',
     );
 
-    const extended = await whenKnown(context, () => renew(security.as(renewer), token, 2n * lifetimeMs));
+    const extended = await retryWhileTokenUnknown(context, () =>
+      renewToken(security.as(renewer), token, 2n * lifetimeMs),
+    );
     expect('AUN-041.1', extended.errorCode, 'errorCode').isError('NONE').orStop();
     expect('AUN-035', extended.expiryTimestampMs, 'expiryTimestampMs', 'time').equals(maxMs);
 
     expect(
       'AUN-041',
-      (await whenKnown(context, () => renew(security.as(other), token, lifetimeMs))).errorCode,
+      (await retryWhileTokenUnknown(context, () => renewToken(security.as(other), token, lifetimeMs)))
+        .errorCode,
       'errorCode',
     ).isError('DELEGATION_TOKEN_OWNER_MISMATCH');
-    expect('AUN-041', (await expire(security.as(other), token, -1n)).errorCode, 'errorCode').isError(
+    expect('AUN-041', (await expireToken(security.as(other), token, -1n)).errorCode, 'errorCode').isError(
       'DELEGATION_TOKEN_OWNER_MISMATCH',
     );
   },

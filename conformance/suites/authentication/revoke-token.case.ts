@@ -1,15 +1,15 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
-  expire,
+  createToken,
+  expireToken,
   lifetimeMs,
-  renew,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
   tokenLogin,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
-import { failed, onAllBrokers, waitForLogin } from '../../testkit/security/logins.ts';
+import { authenticationFailed, onAllBrokers, waitForLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -24,23 +24,23 @@ export default defineCase({
     const { client, security, expect } = context;
     const name = await offeredScram(context);
     const ann = await security.user();
-    const token = await tokenOf(context, ann);
+    const token = await createToken(context, ann);
     await waitForLogin(context, 'AUN-034', tokenLogin(name, token));
 
     expect(
       'AUN-036',
-      (await whenKnown(context, () => expire(security.as(ann), token, -1n))).errorCode,
+      (await retryWhileTokenUnknown(context, () => expireToken(security.as(ann), token, -1n))).errorCode,
       'errorCode',
     )
       .isError('NONE')
       .orStop();
     expect(
       'AUN-036',
-      await onAllBrokers(context, tokenLogin(name, token), failed),
+      await onAllBrokers(context, tokenLogin(name, token), authenticationFailed),
       'logins with the revoked token',
-    ).equals([failed]);
+    ).equals([authenticationFailed]);
     const renewal = await client.eventually(
-      () => renew(security.as(ann), token, lifetimeMs),
+      () => renewToken(security.as(ann), token, lifetimeMs),
       ({ errorCode }) => errorCode !== NONE,
     );
     expect('AUN-036', renewal.errorCode, 'errorCode').isError('DELEGATION_TOKEN_NOT_FOUND');

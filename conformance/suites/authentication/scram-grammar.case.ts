@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { saslName } from '../../driver/sasl/mechanism.ts';
-import { type Attempt, accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
+import {
+  type Attempt,
+  acceptedLogin,
+  refusedLogin,
+  saslApis,
+  tryLogin,
+} from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { type ScramTexts, scramWith, usualTexts } from './scram-texts.ts';
 
@@ -51,11 +57,11 @@ export default defineCase({
     const expectAll = async (rows: Rows, wanted: Attempt): Promise<void> => {
       await context.eachExample(Object.entries(rows), async ([what, changes]) => {
         const login = scramWith(name, ann.password!, { ...usualTexts(`n=${user},r=ktck`), ...changes });
-        expect('AUN-045', await attempt(context, login), `login with ${what}`).equals(wanted);
+        expect('AUN-045', await tryLogin(context, login), `login with ${what}`).equals(wanted);
       });
     };
-    await expectAll(valid(user), accepted);
-    await expectAll(invalid(user), refused);
+    await expectAll(valid(user), acceptedLogin);
+    await expectAll(invalid(user), refusedLogin);
 
     // Both logins end with the nonce of the first. Apache Kafka 2.8 does not compare it (CVE-2024-56128).
     let firstNonce: string | undefined;
@@ -64,10 +70,10 @@ export default defineCase({
       return `c=biws,r=${firstNonce}`;
     };
     const login = scramWith(name, ann.password!, { ...usualTexts(`n=${user},r=ktck`), final });
-    await attempt(context, login);
+    await tryLogin(context, login);
     expect(
       'AUN-014',
-      (await attempt(context, login)).isServed,
+      (await tryLogin(context, login)).isServed,
       'Metadata is served after a correct proof with the nonce of another login',
     ).equals(false);
     await client.expectAlive();

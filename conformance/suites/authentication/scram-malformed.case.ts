@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { textOf, utf8 } from '../../driver/sasl/mechanism.ts';
 import { parseServerFirst, scramFirst } from '../../driver/sasl/scram.ts';
-import { afterHandshake, isServed, replyTo, saslApis } from '../../testkit/security/logins.ts';
+import { afterHandshake, isServed, saslApis, sendAuthenticate } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
       'an empty nonce': first.replace(/,r=.*/, ',r='),
     };
     await context.eachExample(Object.entries(firsts), async ([what, message]) => {
-      const reply = await replyTo(await afterHandshake(context, name), utf8(message));
+      const reply = await sendAuthenticate(await afterHandshake(context, name), utf8(message));
       expect(
         'AUN-015',
         reply && parseServerFirst(reply),
@@ -41,8 +41,8 @@ export default defineCase({
       }),
       async ([what, proof]) => {
         const connection = await afterHandshake(context, name);
-        const server = parseServerFirst((await replyTo(connection, utf8(first))) ?? utf8(''));
-        await replyTo(connection, utf8(`c=biws,r=${server?.nonce}${proof}`));
+        const server = parseServerFirst((await sendAuthenticate(connection, utf8(first))) ?? utf8(''));
+        await sendAuthenticate(connection, utf8(`c=biws,r=${server?.nonce}${proof}`));
         expect(
           'AUN-015',
           await isServed(connection),

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { onAllBrokers } from '../../testkit/security/logins.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
+  credentialUpsertion,
   offeredScram,
-  scramOf,
-  upsertion,
+  scramLogin,
 } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -20,12 +20,12 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const name = await offeredScram(context);
     const user = `${topicName('cn')}=ann,ou=2C`;
-    const codes = await alter(client, [upsertion(user, name, 'secret')]);
+    const codes = await alterCredentials(client, [credentialUpsertion(user, name, 'secret')]);
     if (codes[user]?.[0] !== 0) untestable('the subject does not create a user with such a name');
 
     expect(
       'AUN-016',
-      await onAllBrokers(context, scramOf(user, name, 'secret'), 'accepted'),
+      await onAllBrokers(context, scramLogin(user, name, 'secret'), 'accepted'),
       'logins',
     ).equals(['accepted']);
   },

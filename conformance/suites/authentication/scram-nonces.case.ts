@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { scram } from '../../driver/sasl/scram.ts';
-import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
+import { acceptedLogin, saslApis, tryLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 /** All characters that a SCRAM nonce may have: printable ASCII without the comma. */
@@ -23,7 +23,9 @@ export default defineCase({
       [printable.slice(0, 46), printable.slice(46), 'a+b/r=c=2C=3D0123456789=='],
       async (nonce) => {
         const login = scram({ name, user: ann.name, password: ann.password!, nonce });
-        expect('AUN-044', await attempt(context, login), `login with the nonce ${nonce}`).equals(accepted);
+        expect('AUN-044', await tryLogin(context, login), `login with the nonce ${nonce}`).equals(
+          acceptedLogin,
+        );
       },
     );
   },

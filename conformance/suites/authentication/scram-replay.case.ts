@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { utf8 } from '../../driver/sasl/mechanism.ts';
 import { parseServerFirst, scramFinal, scramFirst } from '../../driver/sasl/scram.ts';
-import { afterHandshake, isServed, replyTo, saslApis } from '../../testkit/security/logins.ts';
+import { afterHandshake, isServed, saslApis, sendAuthenticate } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     const login = { name, user: ann.name, password: ann.password!, nonce: 'ktckNonce' };
     const begin = async () => {
       const connection = await afterHandshake(context, name);
-      const server = parseServerFirst((await replyTo(connection, scramFirst(login))) ?? utf8(''));
+      const server = parseServerFirst((await sendAuthenticate(connection, scramFirst(login))) ?? utf8(''));
       return {
         connection,
         server: server ?? untestable('the subject does not respond to the first SCRAM message'),
@@ -26,10 +26,10 @@ export default defineCase({
     };
     const [recorded, replayed] = [await begin(), await begin()];
     const { message } = scramFinal(login, recorded.server);
-    await replyTo(recorded.connection, message);
+    await sendAuthenticate(recorded.connection, message);
 
     expect('AUN-014', replayed.server.nonce, 'nonce of the second login').notEquals(recorded.server.nonce);
-    await replyTo(replayed.connection, message);
+    await sendAuthenticate(replayed.connection, message);
     expect('AUN-014', await isServed(replayed.connection), 'Metadata is served after the replay').equals(
       false,
     );

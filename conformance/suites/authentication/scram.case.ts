@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
 import type { ScramName } from '../../driver/sasl/scram.ts';
 import type { Account } from '../../driver/subject/operations.ts';
-import { accepted, attempt, refused, saslApis, scramNames } from '../../testkit/security/logins.ts';
+import {
+  acceptedLogin,
+  refusedLogin,
+  saslApis,
+  scramNames,
+  tryLogin,
+} from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/scram',
@@ -15,16 +21,17 @@ export default defineCase({
     const { security, expect, axis, topicName } = context;
     const name = axis.mechanism as ScramName;
     const ann = await security.user(name);
-    const tried = async (account: Account) => await attempt(context, await security.mechanism(account, name));
+    const tried = async (account: Account) =>
+      await tryLogin(context, await security.mechanism(account, name));
 
-    expect('AUN-012', await tried(ann), 'login with the password').equals(accepted);
+    expect('AUN-012', await tried(ann), 'login with the password').equals(acceptedLogin);
     expect(
       'AUN-013',
       await tried({ ...ann, password: `${ann.password}x` }),
       'login with a wrong password',
-    ).equals(refused);
+    ).equals(refusedLogin);
     expect('AUN-013', await tried({ ...ann, name: topicName('nobody') }), 'login of an unknown user').equals(
-      refused,
+      refusedLogin,
     );
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { resultOf, saslApis } from '../../testkit/security/logins.ts';
+import { loginResultOf, saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 
@@ -22,9 +22,11 @@ export default defineCase({
     await context.eachExample(Object.entries(secondLogins), async ([what, second]) => {
       const connection = await security.connect();
       await logIn(connection, await security.mechanism(ann, 'PLAIN'));
-      expect('AUN-028', resultOf(await logIn(connection, second)), `second login with ${what}`).notEquals(
-        'accepted',
-      );
+      expect(
+        'AUN-028',
+        loginResultOf(await logIn(connection, second)),
+        `second login with ${what}`,
+      ).notEquals('accepted');
     });
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { brokersRequest, isServed, resultOf, saslApis } from '../../testkit/security/logins.ts';
+import { brokersRequest, isServed, loginResultOf, saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 
@@ -36,7 +36,7 @@ export default defineCase({
 
     const before = await client.now();
     const again = await logIn(renewed, mechanism);
-    expect('AUN-027', resultOf(again), 'second login').equals('accepted').orStop();
+    expect('AUN-027', loginResultOf(again), 'second login').equals('accepted').orStop();
     const wasServed = await isServed(renewed);
     const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
     // On a busy machine the new session may have ended, too.

@@ -6,7 +6,13 @@ import { plain } from '../../driver/sasl/plain.ts';
 import { askForToken, tokenApis, tokenLogin } from '../../testkit/security/delegation-tokens.ts';
 import { waitForLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
-import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import {
+  loginLimits,
+  loginSettings,
+  passwords,
+  requireSaslListener,
+  settingsApis,
+} from './login-settings.ts';
 
 const bearerMs = 86_400_000;
 /** A margin for the time that the case takes, and the difference between clocks. */
@@ -25,7 +31,7 @@ export default defineCase({
     // Log in with each mechanism, and compare the session lifetime in the response. SCRAM gets the general
     // connections.max.reauth.ms, PLAIN its own, and a token the time until it expires.
     const { client, security, expect } = context;
-    await needListener(context);
+    await requireSaslListener(context);
     const lifetimeOf = async (mechanism: Mechanism): Promise<number | string> => {
       const outcome = await logIn(await security.connect(), mechanism);
       return outcome.kind === 'accepted' ? outcome.sessionLifetimeMs : outcome.kind;
@@ -39,9 +45,9 @@ export default defineCase({
     const name = await offeredScram(context);
     const scram = await security.mechanism(await security.user(name), name);
     const ann = plain('ann', passwords.ann);
-    expect('AUN-060', await lifetimeOf(scram), 'lifetime with SCRAM').equals(limits.sessionMs);
+    expect('AUN-060', await lifetimeOf(scram), 'lifetime with SCRAM').equals(loginLimits.sessionMs);
     expect('AUN-060', await lifetimeOf(ann), 'lifetime with PLAIN')
-      .equals(limits.plainSessionMs)
+      .equals(loginLimits.plainSessionMs)
       .orStop();
 
     const exp = Math.floor(((await client.now()).wallMs + bearerMs) / 1000);
@@ -52,6 +58,6 @@ export default defineCase({
     await logIn(connection, ann);
     const delegated = tokenLogin(name, await askForToken(connection));
     await waitForLogin(context, 'AUN-034', delegated);
-    await expectAbout(delegated, Number(limits.tokenExpiryMs), 'a delegation token');
+    await expectAbout(delegated, Number(loginLimits.tokenExpiryMs), 'a delegation token');
   },
 });

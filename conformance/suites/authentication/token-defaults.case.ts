@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
   askForToken,
-  expire,
-  renew,
+  createToken,
+  expireToken,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
@@ -25,16 +25,16 @@ export default defineCase({
     const lasting = await askForToken(owning, { maxLifetimeMs: -1n });
     expect('AUN-054', lasting.errorCode, 'error code of the creation').isError('NONE').orStop();
     // Revoke the token, which would otherwise stay usable after the run.
-    await whenKnown(context, () => expire(owning, lasting, -1n));
+    await retryWhileTokenUnknown(context, () => expireToken(owning, lasting, -1n));
     expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token', 'other').atLeast(
       (lasting.issueTimestampMs as bigint) + 1n,
     );
 
-    const token = await tokenOf(context, owner);
+    const token = await createToken(context, owner);
     const issuedMs = token.issueTimestampMs as bigint;
 
     for (const which of ['first', 'second']) {
-      const renewal = await whenKnown(context, () => renew(owning, token, -1n));
+      const renewal = await retryWhileTokenUnknown(context, () => renewToken(owning, token, -1n));
       expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).isError('NONE');
       expect('AUN-054', renewal.expiryTimestampMs, `expiry after the ${which} renewal`, 'other').atLeast(
         issuedMs + 1n,

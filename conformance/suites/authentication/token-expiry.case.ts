@@ -2,12 +2,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import {
-  entriesFor,
-  expire,
+  createToken,
+  describeTokens,
+  expireToken,
   principalOf,
+  retryWhileTokenUnknown,
   tokenApis,
-  tokenOf,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -25,8 +25,8 @@ export default defineCase({
     const { client, security, expect } = context;
     const [ann, renewer] = [await security.user(), await security.user()];
     const [owning, renewing] = [security.as(ann), security.as(renewer)];
-    const other = await tokenOf(context, ann);
-    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    const other = await createToken(context, ann);
+    const token = await createToken(context, ann, { renewers: [principalOf(renewer)] });
     const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
     // A broker may give less than was asked for.
     const lifetimeMs = maxMs - issuedMs;
@@ -34,7 +34,7 @@ export default defineCase({
       expect('AUN-053.1', errorCode, `error code for ${what}`).isError('NONE').orStop();
       const wanted = [expiryTimestampMs, other.expiryTimestampMs];
       const described = await client.eventually(
-        async () => (await entriesFor(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
+        async () => (await describeTokens(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
         (times) => times.join() === wanted.join(),
       );
       expect('AUN-053.2', described, `expiries of both tokens after ${what}`, 'other')
@@ -42,7 +42,9 @@ export default defineCase({
         .orStop();
     };
 
-    const shortened = await whenKnown(context, () => expire(renewing, token, lifetimeMs / 2n));
+    const shortened = await retryWhileTokenUnknown(context, () =>
+      expireToken(renewing, token, lifetimeMs / 2n),
+    );
     await expectStored(shortened, 'half the lifetime');
     // The clock of another broker may be a little behind.
     expect('AUN-053.1', shortened.expiryTimestampMs, 'expiryTimestampMs', 'time').holds(
@@ -50,11 +52,11 @@ export default defineCase({
       'about half way to the maximum time',
     );
 
-    const extended = await whenKnown(context, () => expire(owning, token, 2n * lifetimeMs));
+    const extended = await retryWhileTokenUnknown(context, () => expireToken(owning, token, 2n * lifetimeMs));
     await expectStored(extended, 'twice the lifetime');
     expect('AUN-053.1', extended.expiryTimestampMs, 'expiryTimestampMs', 'time').equals(maxMs);
 
-    const ended = await expire(owning, token, 0n);
+    const ended = await expireToken(owning, token, 0n);
     expect('AUN-053.1', ended.errorCode, 'error code for the period 0').isError('NONE').orStop();
     expect('AUN-053.1', ended.expiryTimestampMs, 'expiryTimestampMs', 'time').atMost(
       issuedMs + lifetimeMs / 2n,
@@ -62,13 +64,13 @@ export default defineCase({
     // A node that does not know the new expiry yet would replace it.
     await client.waitFor(
       promised('AUN-053', 'the new expiry in DescribeDelegationToken'),
-      () => entriesFor(owning, [token]),
+      () => describeTokens(owning, [token]),
       ([entry]) => entry?.expiryTimestamp !== maxMs,
     );
     await client.sleep(1_000);
     expect(
       'AUN-053.3',
-      (await expire(owning, token, lifetimeMs)).errorCode,
+      (await expireToken(owning, token, lifetimeMs)).errorCode,
       'error code after the expiry',
       'error',
     ).notEquals(NONE);

@@ -2,15 +2,15 @@ import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import {
   askForToken,
-  expire,
+  createToken,
+  expireToken,
   lifetimeMs,
   principalOn,
-  renew,
+  renewToken,
   tokenApis,
   tokenLogin,
-  tokenOf,
 } from '../../testkit/security/delegation-tokens.ts';
-import { attempt, onAllBrokers } from '../../testkit/security/logins.ts';
+import { onAllBrokers, tryLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
     const { security, expect } = context;
     const name = await offeredScram(context);
     const ann = await security.user();
-    const token = await tokenOf(context, ann);
+    const token = await createToken(context, ann);
     expect(
       'AUN-034.1',
       await onAllBrokers(context, tokenLogin(name, token), 'accepted'),
@@ -35,7 +35,7 @@ export default defineCase({
       .orStop();
     expect(
       'AUN-034.3',
-      (await attempt(context, tokenLogin(name, { ...token, hmac: new Uint8Array(64) }))).isServed,
+      (await tryLogin(context, tokenLogin(name, { ...token, hmac: new Uint8Array(64) }))).isServed,
       'isServed',
     ).equals(false);
 
@@ -43,9 +43,9 @@ export default defineCase({
     await logIn(worker, tokenLogin(name, token));
     const responses = {
       CreateDelegationToken: await askForToken(worker),
-      RenewDelegationToken: await renew(worker, token, lifetimeMs),
+      RenewDelegationToken: await renewToken(worker, token, lifetimeMs),
       DescribeDelegationToken: await worker.call('DescribeDelegationToken', 1, { owners: null }),
-      ExpireDelegationToken: await expire(worker, token, lifetimeMs),
+      ExpireDelegationToken: await expireToken(worker, token, lifetimeMs),
     };
     for (const [api, { errorCode }] of Object.entries(responses))
       expect('AUN-032', errorCode, `error code of ${api}`).isError('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');

@@ -5,16 +5,22 @@ import { plain } from '../../driver/sasl/plain.ts';
 import type { Token } from '../../testkit/security/delegation-tokens.ts';
 import {
   askForToken,
-  entriesFor,
-  expire,
-  renew,
+  describeTokens,
+  expireToken,
+  renewToken,
+  retryWhileTokenUnknown,
   tokenApis,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
-import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import {
+  loginLimits,
+  loginSettings,
+  passwords,
+  requireSaslListener,
+  settingsApis,
+} from './login-settings.ts';
 
-const { tokenLifetimeMs, tokenExpiryMs } = limits;
+const { tokenLifetimeMs, tokenExpiryMs } = loginLimits;
 /** A margin for the time that the case takes, and the difference between clocks. */
 const marginMs = 120_000n;
 
@@ -31,7 +37,7 @@ export default defineCase({
     // Create and renew four delegation tokens, with periods that ask for the default, exceed the maximum
     // lifetime, or stay just below it. The settings of the broker limit each of them.
     const { client, security, expect, untestable } = context;
-    await needListener(context);
+    await requireSaslListener(context);
     const connection = await security.connect();
     if ((await logIn(connection, plain('ann', passwords.ann))).kind !== 'accepted')
       untestable('the subject refuses the login (AUN-058)');
@@ -55,7 +61,7 @@ export default defineCase({
         )
           .equals([askedMs === tokenLifetimeMs - 1n ? askedMs : tokenLifetimeMs, tokenExpiryMs])
           .orStop();
-        const renewal = await whenKnown(context, () => renew(connection, token, askedMs));
+        const renewal = await retryWhileTokenUnknown(context, () => renewToken(connection, token, askedMs));
         expect(
           'AUN-061',
           since(renewal.expiryTimestampMs),
@@ -71,18 +77,18 @@ export default defineCase({
     // Let the first token expire. It must become unknown, and the other three must stay.
     const listed = (wanted: boolean[]): Promise<boolean[]> =>
       client.eventually(
-        async () => (await entriesFor(connection, tokens)).map((entry) => entry !== undefined),
+        async () => (await describeTokens(connection, tokens)).map((entry) => entry !== undefined),
         (found) => found.join() === wanted.join(),
       );
     const [ended] = tokens as [Token];
     const others = [false, true, true, true];
     await listed([true, true, true, true]);
-    await expire(connection, ended, 1n);
+    await expireToken(connection, ended, 1n);
     expect('AUN-061', await listed(others), 'tokens listed after the first has expired')
       .equals(others)
       .orStop();
     const renewal = await client.eventually(
-      () => renew(connection, ended, -1n),
+      () => renewToken(connection, ended, -1n),
       ({ errorCode }) => errorCode === DELEGATION_TOKEN_NOT_FOUND,
     );
     expect('AUN-061', renewal.errorCode, 'error code of its renewal').isError('DELEGATION_TOKEN_NOT_FOUND');

@@ -3,8 +3,8 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { Acls, aclApis, allow, deny, metadataErrorOf, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/after-a-restart',
@@ -22,7 +22,7 @@ export default defineCase({
     const ann = await security.user();
     const acls = new Acls(context);
 
-    const refused = await describeError(security.as(ann), open);
+    const refused = await metadataErrorOf(security.as(ann), open);
     expect('ACL-001.1', refused, 'error code of Metadata without ACLs')
       .isError('TOPIC_AUTHORIZATION_FAILED')
       .orStop();
@@ -36,7 +36,11 @@ export default defineCase({
     await cluster.restart(node, 'clean');
     const connection = await security.as(ann).connect(node);
     const version = client.version('Metadata', 9);
-    const response = await connection.call('Metadata', version, byName(version, [open, closed, former]));
+    const response = await connection.call(
+      'Metadata',
+      version,
+      metadataRequest(version, [open, closed, former]),
+    );
     const codes = [open, closed, former].map((name) => topicNamed(response, name)?.errorCode);
     expect(
       'ACL-025',

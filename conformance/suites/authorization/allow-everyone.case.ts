@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, deny, metadataErrorOf, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/allow-everyone',
@@ -16,7 +16,7 @@ export default defineCase({
     const ann = await security.user();
     const acls = new Acls(context);
 
-    const tried = async () => await describeError(security.as(ann), topic);
+    const tried = async () => await metadataErrorOf(security.as(ann), topic);
     expect('ACL-007.1', await tried(), 'error code of Metadata for a topic without ACLs').isError('NONE');
     const bob = await security.user();
     // An ACL for Bob, and the error code that Ann then gets: 29 is TOPIC_AUTHORIZATION_FAILED.

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
 import { Acls, aclApis, allow, deny, valuesAt } from '../../testkit/security/acls.ts';
 import { createResources } from './row-requests.ts';
 
@@ -24,7 +24,7 @@ export default defineCase({
     const user = security.as(ann);
     const shown = async () => {
       const asked = {
-        ...byName(10, [topic]),
+        ...metadataRequest(10, [topic]),
         includeTopicAuthorizedOperations: true,
         includeClusterAuthorizedOperations: true,
       };

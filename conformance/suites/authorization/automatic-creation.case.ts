@@ -2,7 +2,7 @@ import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generat
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/automatic-creation',
@@ -29,14 +29,14 @@ export default defineCase({
     await acls.set(describe);
     await client.waitFor(
       promised('ACL-008', 'the Allow to take effect'),
-      () => describeError(security.as(ann), topic),
+      () => metadataErrorOf(security.as(ann), topic),
       (errorCode) => errorCode === UNKNOWN_TOPIC_OR_PARTITION,
     );
     expect('ACL-013.1', await ask(), 'error code of Metadata with Describe only').isError(
       'TOPIC_AUTHORIZATION_FAILED',
     );
     await acls.set(describe, allow(ann, 'Create', 'Group', topic));
-    expect('ACL-013.1', await describeError(client, topic), 'error code for a super user afterwards')
+    expect('ACL-013.1', await metadataErrorOf(client, topic), 'error code for a super user afterwards')
       .isError('UNKNOWN_TOPIC_OR_PARTITION')
       .orStop();
     await acls.set(describe, allow(ann, 'Create', 'Topic', topic));

@@ -4,12 +4,12 @@ import { asList } from '../../driver/client/destinations.ts';
 import {
   Acls,
   aclApis,
+  aclTexts,
   allow,
   deny,
-  everyAcl,
+  everyAclFilter,
   filterFor,
   prefixed,
-  textsOf,
   valuesAt,
 } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -40,7 +40,7 @@ export default defineCase({
     const listed = async (expected: readonly Tree[]) =>
       await client.eventually(
         async () => await acls.listed({ resourceNameFilter: name }),
-        (texts) => String(texts) === String(textsOf(expected)),
+        (texts) => String(texts) === String(aclTexts(expected)),
       );
     for (const creations of [
       [read, write, read],
@@ -56,12 +56,12 @@ export default defineCase({
     }
     const all = [read, write, denied, other];
     expect('ACL-020.2', await listed(all), 'ACLs in DescribeAcls')
-      .equals(textsOf(all))
+      .equals(aclTexts(all))
       .orStop();
 
     const filters = [
       filterFor(read),
-      { ...everyAcl, principalFilter: ann.principal },
+      { ...everyAclFilter, principalFilter: ann.principal },
       filterFor({ ...other, operation: 4 }),
     ];
     const deleted = asList(
@@ -73,12 +73,12 @@ export default defineCase({
       'error codes of the filters',
       'error',
     ).equals([NONE, NONE, NONE]);
-    const matched = deleted.map(({ matchingAcls }) => textsOf(asList(matchingAcls)));
+    const matched = deleted.map(({ matchingAcls }) => aclTexts(asList(matchingAcls)));
     // ZooKeeper mode lists an ACL only for the first filter that matches it.
     expect('ACL-023.1', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
-      textsOf([read, write, denied]),
+      aclTexts([read, write, denied]),
     );
     expect('ACL-023.2', matched[2], 'ACLs of a filter that matches none').equals([]);
-    expect('ACL-023.1', await listed([other]), 'ACLs afterwards').equals(textsOf([other]));
+    expect('ACL-023.1', await listed([other]), 'ACLs afterwards').equals(aclTexts([other]));
   },
 });

@@ -5,7 +5,7 @@ import {
   aclApis,
   allow,
   deny,
-  describeError,
+  metadataErrorOf,
   prefixed,
   valuesAt,
 } from '../../testkit/security/acls.ts';
@@ -27,7 +27,7 @@ export default defineCase({
     const user = security.as(ann);
     /** The error codes of Metadata and Fetch. */
     const tried = async () => [
-      await describeError(user, topic),
+      await metadataErrorOf(user, topic),
       (await user.fetch(topic, 0, 0n, { maxWaitMs: 0 })).errorCode,
     ];
     const read = allow(ann, 'Read', 'Topic', topic);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { aclApis } from '../../testkit/security/acls.ts';
 import { clientRows } from './permission-table.ts';
-import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
+import { createResources, rowName, trialOf, versionsOf } from './row-requests.ts';
 
 export default defineCase({
   id: 'authorization/every-version',
@@ -20,7 +20,7 @@ export default defineCase({
       await context.eachExample(versionsOf(client, row), async (version) => {
         const { send, expected } = trialOf(ann, row, resources, version, row.needs[0]![1]);
         const codes = await send();
-        expect('ACL-010', codes, `error codes of ${nameOf(row)} v${version} without ACLs`, 'error').equals(
+        expect('ACL-010', codes, `error codes of ${rowName(row)} v${version} without ACLs`, 'error').equals(
           expected,
         );
       });

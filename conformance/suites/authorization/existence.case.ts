@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { aclApis, valuesAt } from '../../testkit/security/acls.ts';
 import { clientRows } from './permission-table.ts';
-import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
+import { createResources, rowName, trialOf, versionsOf } from './row-requests.ts';
 
 export default defineCase({
   id: 'authorization/existence',
@@ -33,7 +33,7 @@ export default defineCase({
       expect(
         'ACL-011.1',
         codes,
-        `error codes of ${nameOf(row)} for a name that does not exist`,
+        `error codes of ${rowName(row)} for a name that does not exist`,
         'error',
       ).equals(await trialOf(ann, row, existing, version, type).send());
     });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, deny, patternTypes, prefixed, textsOf } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, aclTexts, allow, deny, patternTypes, prefixed } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -55,7 +55,7 @@ export default defineCase({
     ];
     await context.eachExample(trials, async ([what, filter, expected]) => {
       const listed = await acls.listed({ principalFilter: ann.principal, ...filter });
-      expect('ACL-021', listed, `ACLs that a filter for ${what} matches`).equals(textsOf(expected));
+      expect('ACL-021', listed, `ACLs that a filter for ${what} matches`).equals(aclTexts(expected));
     });
   },
 });

@@ -1,7 +1,7 @@
 import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, deny, describeError, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, deny, metadataErrorOf, valuesAt } from '../../testkit/security/acls.ts';
 
 /** Reserved for documentation, so that no client has it. */
 const otherHost = '192.0.2.1';
@@ -52,7 +52,7 @@ export default defineCase({
       topics: [{ name: topic, count: 2, assignments: null }],
     };
     const isRefusedBy = {
-      Metadata: async () => (await describeError(security.as(ann), topic)) === TOPIC_AUTHORIZATION_FAILED,
+      Metadata: async () => (await metadataErrorOf(security.as(ann), topic)) === TOPIC_AUTHORIZATION_FAILED,
       CreatePartitions: async () => {
         const response = await security.as(ann).call('CreatePartitions', creation);
         return valuesAt(response, 'results.errorCode').includes(29);

@@ -1,6 +1,6 @@
 import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, aclTexts, allow, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/invalid-acls',
@@ -30,7 +30,7 @@ export default defineCase({
       async () => await acls.listed({ principalFilter: valid.principal! }),
       (texts) => texts.length > 0,
     );
-    expect('ACL-022.2', listed, 'stored ACLs').equals(textsOf([valid]));
+    expect('ACL-022.2', listed, 'stored ACLs').equals(aclTexts([valid]));
     await client.expectAlive();
   },
 });

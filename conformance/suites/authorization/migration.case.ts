@@ -2,10 +2,10 @@ import { NOT_CONTROLLER, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protoc
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
-import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { expectMetadataCopied, migrationEnabled, restartWith } from '../../testkit/admin/migration.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
-import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, filterFor, metadataErrorOf, valuesAt } from '../../testkit/security/acls.ts';
 
 /**
  * The KRaft controller does not get the settings of the brokers, so it needs an authorizer of its own. The
@@ -38,9 +38,9 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const copied = allow(ann, 'Describe', 'Topic', before);
     await acls.set(copied);
-    await cluster.start(cluster.controller!, { ...migrates, ...authorizer });
-    for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    const { offset } = await expectCopied(context, zookeeper);
+    await cluster.start(cluster.controller!, { ...migrationEnabled, ...authorizer });
+    for (const node of cluster.nodes) await restartWith(context, node, migrationEnabled);
+    const { offset } = await expectMetadataCopied(context, zookeeper);
     expect('ACL-028', offset, 'offset in /migration once a cluster with ACLs is copied').atLeast(1).orStop();
     // The controller decides from now on. It can delete only an ACL that it has copied.
     await client.waitFor(
@@ -49,7 +49,7 @@ export default defineCase({
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
 
-    const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
+    const errorOf = async (topic: string) => await metadataErrorOf(security.as(ann), topic);
     const useCopied = async (): Promise<void> => {
       expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').isError(
         'UNKNOWN_TOPIC_OR_PARTITION',

@@ -2,10 +2,10 @@ import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generat
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -27,7 +27,7 @@ export default defineCase({
     const user = security.as(ann);
     await client.waitFor(
       promised('ACL-008', 'the Allow to take effect'),
-      () => describeError(user, open),
+      () => metadataErrorOf(user, open),
       (errorCode) => errorCode === NONE,
     );
     const both = [closed, open];
@@ -52,7 +52,7 @@ export default defineCase({
     ).equals([TOPIC_AUTHORIZATION_FAILED, NONE]);
     expect(
       'ACL-009.2',
-      [await endOffset(client, closed), await endOffset(client, open)],
+      [await readEndOffset(client, closed), await readEndOffset(client, open)],
       'end offsets',
     ).equals([0n, 1n]);
 
@@ -74,7 +74,7 @@ export default defineCase({
     expect('ACL-009.2', hasRecords, 'Fetch has records').equals([false, true]);
 
     const version = client.version('Metadata', 9);
-    const described = await user.call('Metadata', version, byName(version, both));
+    const described = await user.call('Metadata', version, metadataRequest(version, both));
     expect('ACL-009.1', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata', 'error').equals(
       [TOPIC_AUTHORIZATION_FAILED, NONE],
     );

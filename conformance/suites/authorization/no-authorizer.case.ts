@@ -1,6 +1,6 @@
 import { SECURITY_DISABLED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
+import { aclApis, allow, everyAclFilter, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/no-authorizer',
@@ -15,7 +15,7 @@ export default defineCase({
       allow({ principal: 'User:ktck-no-user' }, 'Read', 'Topic', topicName(suffix)),
     );
     const requests = [
-      ['DescribeAcls', everyAcl, 'errorCode', 1],
+      ['DescribeAcls', everyAclFilter, 'errorCode', 1],
       ['CreateAcls', { creations: acls }, 'results.errorCode', 2],
       ['DeleteAcls', { filters: acls.map(filterFor) }, 'filterResults.errorCode', 2],
     ] as const;

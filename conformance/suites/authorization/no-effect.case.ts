@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { Acls, aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, everyAclFilter, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { createResources } from './row-requests.ts';
 
@@ -100,7 +100,7 @@ export default defineCase({
       acls: await ask(
         'DescribeAcls',
         3,
-        { ...everyAcl, principalFilter: ann.principal },
+        { ...everyAclFilter, principalFilter: ann.principal },
         'resources.resourceName',
       ),
     });

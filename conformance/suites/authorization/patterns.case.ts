@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, describeError, prefixed } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf, prefixed } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -26,7 +26,7 @@ export default defineCase({
         // TOPIC_AUTHORIZATION_FAILED (29).
         const expected = isAllowed ? 3 : 29;
         const errorCode = await acls.soon(
-          async () => await describeError(security.as(ann), name(suffix)),
+          async () => await metadataErrorOf(security.as(ann), name(suffix)),
           expected,
         );
         const meaning = {

@@ -7,11 +7,11 @@
  */
 
 import { noNode } from '../../driver/security/foreign-changes.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import {
   allow,
-  everyAcl,
+  everyAclFilter,
   filterFor,
   type Operation,
   type ResourceType,
@@ -101,7 +101,7 @@ const onTopics: readonly Row[] = [
     api: 'Metadata',
     needs: [['Describe', 'Topic']],
     field: 'topics.errorCode',
-    body: ({ topic }, version) => byName(version, [topic]),
+    body: ({ topic }, version) => metadataRequest(version, [topic]),
   },
   {
     api: 'Metadata',
@@ -437,7 +437,7 @@ const onTheCluster: readonly Row[] = [
     api: 'DescribeAcls',
     needs: onCluster('Describe'),
     field: top,
-    body: ({ topic }) => ({ ...everyAcl, resourceNameFilter: topic, patternTypeFilter: 3 }),
+    body: ({ topic }) => ({ ...everyAclFilter, resourceNameFilter: topic, patternTypeFilter: 3 }),
   },
   {
     api: 'CreateAcls',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/principals',
@@ -25,7 +25,7 @@ export default defineCase({
     ] as const;
     await context.eachRequiredExample(trials, async ([principal, expected]) => {
       await acls.set(allow({ principal }, 'Describe', 'Topic', topic));
-      const errorCode = await acls.soon(async () => await describeError(security.as(ann), topic), expected);
+      const errorCode = await acls.soon(async () => await metadataErrorOf(security.as(ann), topic), expected);
       expect(
         'ACL-003',
         errorCode,

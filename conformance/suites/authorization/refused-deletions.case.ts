@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const noId = 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -44,7 +44,7 @@ export default defineCase({
     ];
     await expectNoEffect(
       context,
-      async () => await describeError(client, topic),
+      async () => await metadataErrorOf(client, topic),
       rows.map(([what, named, error]) => ({
         id: 'ACL-033',
         what: `DeleteTopics with ${what}`,

@@ -7,7 +7,7 @@ import { type ResourceType, refusalCodes, valuesAt } from '../../testkit/securit
 import type { Tree, Value } from '../../wire/tree.ts';
 import { clientRows, type Resources, type Row } from './permission-table.ts';
 
-export const nameOf = ({ api, form }: Row): string => (form === undefined ? api : `${api} (${form})`);
+export const rowName = ({ api, form }: Row): string => (form === undefined ? api : `${api} (${form})`);
 
 /** The versions of the row that the subject serves, in ascending order. */
 export function versionsOf(

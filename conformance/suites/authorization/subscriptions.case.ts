@@ -2,7 +2,7 @@ import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generat
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { consumerApis } from '../../testkit/groups/consumer-member.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, metadataErrorOf, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/subscriptions',
@@ -29,7 +29,7 @@ export default defineCase({
     );
     await client.waitFor(
       promised('ACL-008', 'the Allow to take effect'),
-      () => describeError(security.as(ann), shown),
+      () => metadataErrorOf(security.as(ann), shown),
       (errorCode) => errorCode === NONE,
     );
     const member = { groupId, memberId: 'ktck-member', memberEpoch: 0 };

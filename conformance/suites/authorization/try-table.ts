@@ -1,9 +1,15 @@
 /** Sends the requests of permission-table.ts as a user who has one operation at a time on one resource. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { Acls, allow, type Operation, type ResourceType, theCluster } from '../../testkit/security/acls.ts';
+import {
+  Acls,
+  allow,
+  clusterResourceName,
+  type Operation,
+  type ResourceType,
+} from '../../testkit/security/acls.ts';
 import type { Row } from './permission-table.ts';
-import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
+import { createResources, rowName, trialOf, versionsOf } from './row-requests.ts';
 
 /** The operations to grant in turn. Delete comes last, because its requests remove the resource. */
 const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> = {
@@ -51,7 +57,7 @@ export async function tryTable(
     Topic: resources.topic,
     Group: resources.groupId,
     TransactionalId: resources.transactionalId,
-    Cluster: theCluster,
+    Cluster: clusterResourceName,
   };
   const account = await security.user();
   const others =
@@ -77,7 +83,7 @@ export async function tryTable(
         version,
         isEnough ? undefined : lacking?.[1],
       );
-      const what = `authorization errors of ${nameOf(row)} v${version} with ${granted ?? 'no operation'} on the ${type}`;
+      const what = `authorization errors of ${rowName(row)} v${version} with ${granted ?? 'no operation'} on the ${type}`;
       expect(requirement, await acls.soon(send, expected), what, 'error').equals(expected);
     });
   }

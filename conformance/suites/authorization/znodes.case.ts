@@ -1,7 +1,7 @@
 import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, filterFor, metadataErrorOf, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/znodes',
@@ -40,7 +40,7 @@ export default defineCase({
       { create: '/kafka-acl-changes/acl_changes_', data: `TOPIC:${other}`, isSequential: true },
     );
     const errorCode = await client.eventually(
-      async () => await describeError(security.as(ann), other),
+      async () => await metadataErrorOf(security.as(ann), other),
       (code) => code !== TOPIC_AUTHORIZATION_FAILED,
     );
     expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').isError(

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { readStateZnode, untilStateZnode } from '../../testkit/cluster/zk-topics.ts';
 
 const sessionTimeoutMs = 6_000;
 
@@ -25,7 +25,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: cluster.nodes });
     await untilInSync(client, topic, cluster.nodes);
     await cluster.stop(killed, 'kill');
-    await untilStored(
+    await untilStateZnode(
       { client, zookeeper },
       topic,
       0,
@@ -38,7 +38,7 @@ export default defineCase({
       const connection = await client.connect(node);
       const isAsStored = await client.eventually(
         async () => {
-          const stored = (await storedPartition(zookeeper, topic))!;
+          const stored = (await readStateZnode(zookeeper, topic))!;
           const { leader, leaderEpoch, isr } = await partitionState(client, topic, { connection });
           const isSame = leader === stored.leader && leaderEpoch === stored.leaderEpoch;
           return isSame && isr.join() === [...stored.isr].sort().join();

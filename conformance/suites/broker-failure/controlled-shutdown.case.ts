@@ -5,7 +5,7 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, readStateZnode, untilStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const stopping = 901;
@@ -26,15 +26,15 @@ export default defineCase({
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     // It leads partition 0, follows 1, is the only replica of 2, and shares 3 with an absent broker.
     const replicas = [[stopping, node], [node, stopping], [stopping], [stopping, 999]];
-    await createAssigned({ client, zookeeper }, topic, replicas);
-    for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
+    await createTopicByZnode({ client, zookeeper }, topic, replicas);
+    for (const partition of replicas.keys()) await untilStateZnode({ client, zookeeper }, topic, partition);
     const shutDown = async (brokerId: number, brokerEpoch: bigint) =>
       await client.call('ControlledShutdown', {
         brokerId,
         brokerEpoch,
       });
     const stored = async (partition: number): Promise<unknown> => {
-      const state = await storedPartition(zookeeper, topic, partition);
+      const state = await readStateZnode(zookeeper, topic, partition);
       return state && { leader: state.leader, isr: state.isr };
     };
 

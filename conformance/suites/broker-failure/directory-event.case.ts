@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const path = '/log_dir_event_notification/log_dir_event_0000000000';
@@ -21,7 +21,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, failing);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, failing], [node], [failing, node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, failing], [node], [failing, node]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const earlier = fake.requests.length;
 
@@ -29,7 +29,7 @@ export default defineCase({
     await zookeeper.change({ create: path, data });
     const seen = await fake.eventually((requests) => requests.slice(earlier).some(isApi('LeaderAndIsr')));
     const asked = seen.slice(earlier).find(isApi('LeaderAndIsr'));
-    const indexes = asked && partitionsOf(asked).map(({ partitionIndex }) => partitionIndex);
+    const indexes = asked && requestedPartitions(asked).map(({ partitionIndex }) => partitionIndex);
     expect('FAI-008', indexes?.sort(), 'partitions in LeaderAndIsr').equals([0, 2]).orStop();
     const left = await client.eventually(
       async () => await zookeeper.get(path),

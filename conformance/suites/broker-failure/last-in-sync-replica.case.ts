@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
-import { joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import { createTopicByZnode, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { joinFakeBroker } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const allowsUnclean = JSON.stringify({ version: 1, config: { 'unclean.leader.election.enable': 'true' } });
 
@@ -21,7 +21,7 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const clients = { client, zookeeper };
     const stored = async (topic: string, leader: number): Promise<unknown> => {
-      const state = await eventualStored(clients, topic, 0, (found) => found.leader === leader);
+      const state = await eventualStateZnode(clients, topic, 0, (found) => found.leader === leader);
       return [state?.leader, state?.isr];
     };
 
@@ -32,10 +32,10 @@ export default defineCase({
       // The second replica is outside the ISR, because its broker joins after the creation.
       const [lost, behind] = controller === 'active' ? [901, 902] : [903, 904];
       const [clean, unclean] = [topicName(`clean-${controller}`), topicName(`unclean-${controller}`)];
-      const leader = await joined(context, lost);
+      const leader = await joinFakeBroker(context, lost);
       await zookeeper.change({ create: `/config/topics/${unclean}`, data: allowsUnclean });
-      for (const topic of [clean, unclean]) await createAssigned(clients, topic, [[lost, behind]]);
-      await joined(context, behind);
+      for (const topic of [clean, unclean]) await createTopicByZnode(clients, topic, [[lost, behind]]);
+      await joinFakeBroker(context, behind);
 
       if (controller === 'next') await withoutController(clients, cluster.nodes);
       await leader.leave();

@@ -5,12 +5,12 @@
  */
 import { defineCase } from '../../case.ts';
 import {
-  createAssigned,
-  eventualStored,
-  storedPartition,
-  untilStored,
+  createTopicByZnode,
+  eventualStateZnode,
+  readStateZnode,
+  untilStateZnode,
 } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 
@@ -34,15 +34,15 @@ export default defineCase({
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await survivor.untilReceived('UpdateMetadata', 'MEM-008');
     const replicas = [[node, lost], [lost, other, node], [lost]];
-    await createAssigned({ client, zookeeper }, topic, replicas);
+    await createTopicByZnode({ client, zookeeper }, topic, replicas);
     const stored = async (): Promise<unknown> =>
       await Promise.all(
         replicas.map(async (_, partition) => {
-          const state = await storedPartition(zookeeper, topic, partition);
+          const state = await readStateZnode(zookeeper, topic, partition);
           return state && { leader: state.leader, leaderEpoch: state.leaderEpoch, isr: state.isr };
         }),
       );
-    for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
+    for (const partition of replicas.keys()) await untilStateZnode({ client, zookeeper }, topic, partition);
     expect('FAI-001', await stored(), 'leaders, leader epochs and ISRs at first', 'cluster-state')
       .equals([
         { leader: node, leaderEpoch: 0, isr: [node, lost] },
@@ -53,7 +53,7 @@ export default defineCase({
 
     await fake.leave();
     const changed = async (partition: number): Promise<unknown> => {
-      const state = await eventualStored(
+      const state = await eventualStateZnode(
         { client, zookeeper },
         topic,
         partition,
@@ -82,7 +82,7 @@ export default defineCase({
     const seen = await returned.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
     const told = seen
       .filter(({ api }) => api === 'LeaderAndIsr')
-      .flatMap((request) => partitionsOf(request))
+      .flatMap((request) => requestedPartitions(request))
       .filter(({ partitionIndex }) => partitionIndex !== 2)
       .map(({ partitionIndex, leader }) => [partitionIndex, leader])
       .sort();
@@ -93,7 +93,7 @@ export default defineCase({
     const joined = await client.eventually(
       async () => {
         await fetchAsFollower(context, returned, { node, topic });
-        return await storedPartition(zookeeper, topic);
+        return await readStateZnode(zookeeper, topic);
       },
       (state) => state?.isr.length === 2,
     );

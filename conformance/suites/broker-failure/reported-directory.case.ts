@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -33,7 +33,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
-    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, follower]]);
     const names = (await cluster.disk(node, 1).list('.')).map(({ name }) => name);
     const directory = names.includes(`${topic}-0`) ? 1 : 0;
 
@@ -60,7 +60,7 @@ export default defineCase({
     expect('FAI-007', event, 'its content').equals({ version: 1, broker: node, event: 1 });
 
     await zookeeper.change({ delete: '/controller' });
-    const state = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== node);
+    const state = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ leader }) => leader !== node);
     expect(
       'CTL-004',
       state?.leader,
@@ -70,7 +70,7 @@ export default defineCase({
 
     // A broker does not report the failure of its last directory, but exits.
     const last = topicName('last');
-    await createAssigned({ client, zookeeper }, last, [[node]]);
+    await createTopicByZnode({ client, zookeeper }, last, [[node]]);
     await client.store(last, 0, bytes);
     await cluster.failDirectory(node, 1 - directory);
     const isRunning = await client.eventually(

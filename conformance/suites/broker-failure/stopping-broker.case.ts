@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { statePath, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { readStateZnode, statePath } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'broker-failure/stopping-broker',
@@ -22,7 +22,7 @@ export default defineCase({
     await untilInSync(client, topic, [stopping, controller]);
 
     await cluster.stop(stopping, 'clean');
-    const state = await storedPartition(zookeeper, topic);
+    const state = await readStateZnode(zookeeper, topic);
     expect('SHD-001', state?.leader, 'leader after the broker has stopped', 'cluster-state').equals(
       controller,
     );

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [lost, behind] = [901, 902];
@@ -25,14 +25,14 @@ export default defineCase({
     await leader.untilReceived('UpdateMetadata', 'MEM-008');
     const other = await FakeZkBroker.open(context, behind);
     const clients = { client, zookeeper: other.zookeeper };
-    await createAssigned(clients, topic, [[lost, behind]]);
+    await createTopicByZnode(clients, topic, [[lost, behind]]);
     const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
     await independently(context, async () => {
       expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
     });
 
     await leader.leave();
-    const before = await eventualStored(clients, topic, 0, (state) => state.leader === -1);
+    const before = await eventualStateZnode(clients, topic, 0, (state) => state.leader === -1);
     await independently(context, async () => {
       expect('FAI-009', await elect(), 'error code without a live replica').isError(
         'ELIGIBLE_LEADERS_NOT_AVAILABLE',
@@ -43,7 +43,7 @@ export default defineCase({
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
       .isError('NONE')
       .orStop();
-    const after = await eventualStored(clients, topic, 0, (state) => state.leader !== -1);
+    const after = await eventualStateZnode(clients, topic, 0, (state) => state.leader !== -1);
     expect(
       'FAI-009',
       [after?.leader, after?.isr, after?.leaderEpoch],
@@ -53,7 +53,7 @@ export default defineCase({
     const leaderAndIsrRows = (): readonly Tree[] =>
       other.requests
         .filter(({ api }) => api === 'LeaderAndIsr')
-        .flatMap(partitionsOf)
+        .flatMap(requestedPartitions)
         .filter((row) => row.leader === behind);
     await other.waitFor(
       promised('FAI-009', 'LeaderAndIsr at the elected replica'),

@@ -7,12 +7,12 @@ import {
   eventualIsr,
   eventualPartition,
   readUpTo,
-  sorted,
+  recordValues,
+  sortedIds,
   untilInSync,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -65,7 +65,7 @@ export default defineCase({
     const server = cluster.zookeeper!;
     await cluster.cut(old, server);
     await cluster.cut(server, old);
-    const elected = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== old);
+    const elected = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ leader }) => leader !== old);
     expect('FAI-006', elected?.leader, 'new leader', 'cluster-state').oneOf(others).orStop();
     await untilLeading(client, topic, elected!.leader);
     const bytes = batch(records(1, await wallClock(client), 'lost'));
@@ -84,10 +84,10 @@ export default defineCase({
     await cluster.mend(server, old);
     const { isr } = await eventualIsr(client, topic, cluster.nodes);
     expect('FAI-006', isr, 'ISR when the former leader is back', 'cluster-state').equals(
-      sorted(cluster.nodes),
+      sortedIds(cluster.nodes),
     );
     await producer.write(1, 'after');
-    const read = valuesOf(await readUpTo(client, topic, 2n));
+    const read = recordValues(await readUpTo(client, topic, 2n));
     expect('FAI-006', read, 'records', 'log').equals(producer.acknowledged);
 
     const { leader } = await eventualPartition(client, alone, (state) => state.leader === old);
@@ -95,7 +95,7 @@ export default defineCase({
       .equals(old)
       .orStop();
     const acknowledged = toAlone.errorCode === NONE ? 2 : 1;
-    const kept = valuesOf(await readUpTo(client, alone, BigInt(acknowledged)));
+    const kept = recordValues(await readUpTo(client, alone, BigInt(acknowledged)));
     expect('FAI-006', kept.length, 'records of the partition with one replica', 'log').atLeast(acknowledged);
   },
 });

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
@@ -82,7 +82,7 @@ export default defineCase({
     expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').isError('NONE');
     const { errorCode, assignment } = await back.sync();
     if (expect('GRP-017', errorCode, 'SyncGroup of the member').isError('NONE').passed)
-      expect('GRP-017', text(assignment), 'its assignment').equals('m0');
+      expect('GRP-017', decodeText(assignment), 'its assignment').equals('m0');
     const { committedOffset } = await fetchStableOffset(client, group.id, topic);
     expect('GOF-001', committedOffset, 'last offset of the member').equals(39n);
     evidence('restarts');

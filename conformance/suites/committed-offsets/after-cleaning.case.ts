@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
@@ -34,7 +34,7 @@ export default defineCase({
     await member!.storeOffset(topic, 1n);
     await member!.mustLeave();
     await storeOffsets(client, deleted.id, [{ topic, offset: 2n }]);
-    const { length } = await partitionsOf(client, internal);
+    const { length } = await listedPartitions(client, internal);
     if (length === 0) context.untestable(`the subject has no topic ${internal}`);
     const groupsNames = [deleted.id];
     await client.call('DeleteGroups', { groupsNames });

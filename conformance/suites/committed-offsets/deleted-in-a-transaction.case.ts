@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { commit, offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { commitOffsets, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import {
   commitOffset,
   groupOffsetApis,
@@ -28,7 +28,7 @@ export default defineCase({
     const api = String(axis.api);
     const other = topicName('other');
     await client.createTopic(other);
-    if (api === 'OffsetDelete') await commit(client, groupId, [{ topic: other, offset: 3n }]);
+    if (api === 'OffsetDelete') await commitOffsets(client, groupId, [{ topic: other, offset: 3n }]);
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
     await client.request(
       api,

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const offsets = [subscribed, unsubscribed].map((topic) => ({ topic, offset: 4n }));
     await storeOffsets(client, group.id, offsets);
     const [member] = await group.stable({
-      protocols: [{ name: 'range', metadata: subscription(subscribed) }],
+      protocols: [{ name: 'range', metadata: encodeSubscription(subscribed) }],
     });
 
     const remove = async (groupId: string): Promise<Tree> => {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 /** The last version of OffsetCommit that has retention_time_ms. */
@@ -23,7 +23,7 @@ export default defineCase({
     /** A stable group, and a function that commits an offset of a topic that its member does not name. */
     const groupOf = async (protocolType: string) => {
       const group = await findGroup(context, protocolType);
-      const protocols = [{ name: 'range', metadata: subscription(topicName('other')) }];
+      const protocols = [{ name: 'range', metadata: encodeSubscription(topicName('other')) }];
       const [member] = await group.stable({ protocolType, protocols, sessionTimeoutMs: 300_000 });
       const changes = {
         memberId: member!.id,

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 /** The last version of OffsetCommit that has retention_time_ms. */
@@ -22,7 +22,7 @@ export default defineCase({
     const [subscribed, unsubscribed] = [topicName('read'), topicName('left')];
     for (const topic of [subscribed, unsubscribed]) await client.createTopic(topic);
     const options = {
-      protocols: [{ name: 'range', metadata: subscription(subscribed) }],
+      protocols: [{ name: 'range', metadata: encodeSubscription(subscribed) }],
       sessionTimeoutMs: 300_000,
       rebalanceTimeoutMs: 300_000,
     };

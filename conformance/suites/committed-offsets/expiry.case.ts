@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 /** The last version of OffsetCommit that has retention_time_ms. */
@@ -27,7 +27,7 @@ export default defineCase({
     await client.createTopic(topic);
     await client.createTopic(other, { partitions: 2 });
     const read = await findGroup(context, 'read');
-    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription(topic) }];
     const [staying] = await read.stable({ protocols, sessionTimeoutMs: 600_000 });
     await staying!.storeOffset(topic, 2n);
     const [simple, renewed] = [await findGroup(context, 'simple'), await findGroup(context, 'renewed')];

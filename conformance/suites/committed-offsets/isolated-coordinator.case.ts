@@ -4,7 +4,7 @@ import type { Connection } from '../../driver/client/client.ts';
 import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.ts';
 import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import type { ResponseOf } from '../../wire/messages.ts';
@@ -54,7 +54,7 @@ export default defineCase({
     };
     await sendCommit(context, first, group, topic, stored + 1n);
     await sendCommit(context, second, group, topic, stored + 2n);
-    await leader.sendSync({ [leader.id]: bytes('all') });
+    await leader.sendSync({ [leader.id]: encodeText('all') });
 
     const synced = await leader.poll(watchMs);
     await expectUnconfirmed(synced?.errorCode === NONE, 'the SyncGroup of a leader has succeeded');

@@ -4,7 +4,7 @@ import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import {
-  commit,
+  commitOffsets,
   commitOrJoin,
   fetchOffset,
   offsetApis,
@@ -35,7 +35,7 @@ export default defineCase({
     const unknown = ['ILLEGAL_GENERATION', ...(version >= 9 ? ['GROUP_ID_NOT_FOUND'] : [])];
     const stray = { generationIdOrMemberEpoch: 1, memberId: 'ktck-nobody' };
     await independently(context, async () => {
-      const [noGroup] = await commit(client, group.id, [{ topic, offset: 9n }], version, stray);
+      const [noGroup] = await commitOffsets(client, group.id, [{ topic, offset: 9n }], version, stray);
       expect('GOF-006.2', noGroup, 'OffsetCommit of a member of an unknown group').isOneOfErrors(
         unknown,
         'AMB-GOF-1',
@@ -43,14 +43,14 @@ export default defineCase({
     });
     if (version >= 9 && client.versions('OffsetCommit')!.min <= 8) {
       await independently(context, async () => {
-        const [older] = await commit(client, group.id, [{ topic, offset: 9n }], 8, stray);
+        const [older] = await commitOffsets(client, group.id, [{ topic, offset: 9n }], 8, stray);
         expect('GOF-006', older, 'error code of OffsetCommit v8 for an unknown group').isError(
           'ILLEGAL_GENERATION',
         );
       });
     }
     await independently(context, async () => {
-      const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
+      const simple = await commitOffsets(client, group.id, [{ topic, offset: 1n }]);
       expect('GOF-006.1', simple, 'OffsetCommit without a membership', 'error').equals([0]);
       const { committedOffset } = await fetchOffset(client, group.id, topic);
       expect('GOF-006.1', committedOffset, 'offset of the new group').equals(1n);
@@ -148,7 +148,7 @@ export default defineCase({
     await kept('GOF-021', last);
     expect(
       'GOF-006.1',
-      await commit(client, group.id, [{ topic, offset: 6n }]),
+      await commitOffsets(client, group.id, [{ topic, offset: 6n }]),
       'OffsetCommit without a membership after it',
       'error',
     ).equals([0]);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey, schemaVersionOf } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +20,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const group = await findGroup(context);
-    const { length } = await partitionsOf(client, internal);
+    const { length } = await listedPartitions(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
     const partition = partitionOfKey(group.id, length);
     const begin = await offsetAt(client, internal, partition, 'latest');
@@ -36,12 +36,12 @@ export default defineCase({
       .flatMap(({ records }) => records)
       .filter(({ key }) => key !== null && new TextDecoder().decode(key).includes(group.id));
     expect('GRP-001', own.length, `records of the group in partition ${partition}`).atLeast(3).orStop();
-    const offsets = own.filter(({ key }) => versionOf(key!) === 1);
-    const states = own.filter(({ key }) => versionOf(key!) === 2);
+    const offsets = own.filter(({ key }) => schemaVersionOf(key!) === 1);
+    const states = own.filter(({ key }) => schemaVersionOf(key!) === 2);
     // A request that was retried may have stored its record twice.
     expect('GOF-003', offsets.length, 'records of the offset').atLeast(2).orStop();
     const [committed, deleted] = [offsets[0]!.value, offsets.at(-1)!.value];
-    expect('GOF-003', versionOf(committed!), 'version of the value').oneOf([1, 2, 3, 4]);
+    expect('GOF-003', schemaVersionOf(committed!), 'version of the value').oneOf([1, 2, 3, 4]);
     expect('GOF-003', new DataView(committed!.buffer, committed!.byteOffset).getBigInt64(2), 'offset').equals(
       5n,
     );

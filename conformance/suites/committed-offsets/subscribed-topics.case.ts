@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
@@ -35,11 +35,11 @@ export default defineCase({
     const group = await findGroup(context);
     await storeOffsets(client, group.id, offsets);
     const protocols = [
-      { name: 'unused', metadata: subscription(c) },
-      { name: 'range', metadata: subscription(b) },
+      { name: 'unused', metadata: encodeSubscription(c) },
+      { name: 'range', metadata: encodeSubscription(b) },
     ];
     const [staying, leaving] = await group.stable(
-      { protocols: [{ name: 'range', metadata: subscription(a) }] },
+      { protocols: [{ name: 'range', metadata: encodeSubscription(a) }] },
       { protocols },
     );
     expect('GOF-024', await removeAll(group.id), 'OffsetDelete with two members', 'error').equals([

@@ -1,6 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import {
   commitOffset,
   groupOffsetApis,
@@ -12,7 +16,7 @@ export default defineCase({
   id: 'committed-offsets/transaction-and-kill',
   why: 'A restarted coordinator reads the offset, the change of the group and the marker one after the other.',
   checks: ['GOF-015'],
-  since: consumersSince,
+  since: consumerProtocolRelease,
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis, DeleteGroups: 0 },
   needs: ['restart', 'kill'],
   destructive: true,
@@ -21,7 +25,7 @@ export default defineCase({
     // A transaction has offsets for two groups. Before it commits, a consumer joins one group, and the other
     // is deleted. Each group has the same offset before and after a kill of its coordinator.
     const { client, cluster, expect } = context;
-    const [topic, member] = await openOnTopic(context, 1, 1);
+    const [topic, member] = await openConsumersOnTopic(context, 1, 1);
     const groups = { joined: member!.groupId, deleted: (await findGroup(context, 'deleted')).id };
     const producer = await openProducer(context);
     for (const groupId of Object.values(groups))

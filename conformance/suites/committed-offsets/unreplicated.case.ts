@@ -4,10 +4,10 @@ import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.t
 import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
 import { untilAllInSync } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
@@ -88,7 +88,7 @@ export default defineCase({
           body,
         );
       }
-      await leader.sendSync({ [leader.id]: bytes('all') });
+      await leader.sendSync({ [leader.id]: encodeText('all') });
       expect('GOF-018', await member!.commit(topic, 2n), 'error code of OffsetCommit').isOneOfErrors([
         'COORDINATOR_NOT_AVAILABLE',
         'REQUEST_TIMED_OUT',
@@ -111,7 +111,7 @@ export default defineCase({
     await producer.write(topic, 'a');
     await withoutFollowers(context, '__transaction_state', async (coordinator) => {
       const ending = await client.connect(coordinator);
-      await ending.send('EndTxn', client.version('EndTxn', classic.EndTxn), {
+      await ending.send('EndTxn', client.version('EndTxn', versionsBeforeKip890.EndTxn), {
         transactionalId,
         producerId,
         producerEpoch,
@@ -177,7 +177,7 @@ export default defineCase({
 
       const isolation = await isolateCoordinator(context, coordinator, '__transaction_state');
       const commit = { transactionalId, producerId, producerEpoch, committed: true };
-      await ending.send('EndTxn', client.version('EndTxn', classic.EndTxn), commit);
+      await ending.send('EndTxn', client.version('EndTxn', versionsBeforeKip890.EndTxn), commit);
       const reply = await ending.receive(watchMs);
       const hasSucceeded = await isolation.judged(reply.kind === 'answer' && reply.body.errorCode === 0);
       expect('TXN-034.1', hasSucceeded, 'EndTxn has succeeded').equals(false);

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import {
-  anotherThan,
   directoryNumber,
   hasMoved,
-  move,
-  placeOf,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
 import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
@@ -33,14 +33,14 @@ export default defineCase({
     // From here on nothing is cleaned, so an entry in the checkpoint can only come from the other directory.
     await setTopicConfigs(context, log.topic, { 'min.compaction.lag.ms': '3600000' });
     for (const round of [1, 2]) {
-      const from = await placeOf(context, log.topic);
-      const to = await anotherThan(context, from.path);
+      const from = await logDirOf(context, log.topic);
+      const to = await otherLogDir(context, from.path);
       const [left, entered] = [directoryNumber(from.path), directoryNumber(to)];
       const before = await untilDirtyOffset(context, log.topic, left, (offset) => offset !== undefined);
       expect('CMP-027', before !== undefined, `the entry in cleaner-offset-checkpoint before move ${round}`)
         .equals(true)
         .orStop();
-      await move(client, to, log.topic, [0]);
+      await moveToLogDir(client, to, log.topic, [0]);
       if (!(await hasMoved(client, to, log.topic))) context.untestable(`the replica did not move to ${to}`);
       const after = await untilDirtyOffset(context, log.topic, entered, (offset) => offset === before);
       expect('CMP-027', after, `checkpoint offset in the new directory after move ${round}`).equals(before);

@@ -3,11 +3,11 @@ import { preparation } from '../../driver/waits.ts';
 import {
   checkpointBytes,
   checkpointOffset,
-  cleanerOffsets,
-  segmentsOf,
+  cleanerOffsetFile,
+  readSegments,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { CompactedTopic, dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { firstDirtyOffset } from './cleaner-checkpoint.ts';
 
@@ -54,11 +54,11 @@ export default defineCase({
     for (let at = 0; at < 4; at++) await log.send(keyedRows(20, 4, at));
     await log.closeSegment();
     await log.expectCleaned('CMP-020', 'remaining offsets after the first round');
-    const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, log.topic);
+    const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsetFile, log.topic);
     await client.within(60_000, readEntry, (offset) => offset !== undefined);
-    const active = (await segmentsOf(cluster.disk(node), log.topic)).at(-1)!.base;
+    const active = (await readSegments(cluster.disk(node), log.topic)).at(-1)!.base;
     const dirty = await readEntry();
-    expect('CMP-020', dirty !== undefined, `${cleanerOffsets} is valid and has an entry for the partition`)
+    expect('CMP-020', dirty !== undefined, `${cleanerOffsetFile} is valid and has an entry for the partition`)
       .equals(true)
       .orStop();
     expect('CMP-020', dirty, 'first dirty offset').atLeast(1n);
@@ -68,7 +68,10 @@ export default defineCase({
     await cluster.restart(node, 'clean', async (disk) => {
       const planted = [log.topic, 0, 1_000_000] as const;
       const valid = [clean.topic, 0, cleanRecords] as const;
-      await disk.write(cleanerOffsets, checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]));
+      await disk.write(
+        cleanerOffsetFile,
+        checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]),
+      );
     });
     await untilServed(client, log.topic);
     await log.cleanRound(
@@ -77,7 +80,7 @@ export default defineCase({
       `remaining offsets with the checkpoint entry "${axis.planted}"`,
     );
     await untilServed(client, clean.topic);
-    const left = dataOf(await clean.read()).length;
+    const left = dataRecords(await clean.read()).length;
     expect('CMP-020', left, 'records of a log that is clean enough by its entry').equals(clean.sent.length);
   },
 });

@@ -1,7 +1,7 @@
 /** Reads cleaner-offset-checkpoint, which has the first dirty offset of each partition of a log directory. */
 
 import type { CaseContext } from '../../case.ts';
-import { checkpointOffset, cleanerOffsets } from '../../testkit/files/partition-directory.ts';
+import { checkpointOffset, cleanerOffsetFile } from '../../testkit/files/partition-directory.ts';
 
 const timeoutMs = 60_000;
 
@@ -11,7 +11,7 @@ export const firstDirtyOffset = (
   topic: string,
   directory = 0,
 ): Promise<bigint | undefined> =>
-  checkpointOffset(cluster.disk(cluster.nodes[0]!, directory), cleanerOffsets, topic);
+  checkpointOffset(cluster.disk(cluster.nodes[0]!, directory), cleanerOffsetFile, topic);
 
 /** Returns the last offset after a timeout; the checks that follow show whether the cleaner has run. */
 export const untilDirtyOffset = (

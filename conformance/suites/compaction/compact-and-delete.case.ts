@@ -4,11 +4,11 @@
  * retention.bytes.
  */
 import { defineCase } from '../../case.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 const hourMs = 3_600_000n;
 const intervalMs = 200;
@@ -51,23 +51,23 @@ export default defineCase({
 
     // Retention deletes by age, and in the second topic by size.
     await client.within(
-      patienceFor(cluster.waits.retentionMs),
-      () => earliest(context, table.topic),
+      backgroundTimeoutMs(cluster.waits.retentionMs),
+      () => earliestOffset(context, table.topic),
       (offset) => offset >= start,
       { intervalMs },
     );
     expect(
       'CMP-024',
-      await earliest(context, table.topic),
+      await earliestOffset(context, table.topic),
       'log start offset after the old records were deleted',
     )
       .equals(start)
       .orStop();
     evidence('deleted', old.length);
     const kept = await client.eventually(
-      () => earliest(context, bySize.topic),
+      () => earliestOffset(context, bySize.topic),
       (offset) => offset >= bySize.closedBelow,
-      { timeoutMs: patienceFor(cluster.waits.retentionMs), intervalMs },
+      { timeoutMs: backgroundTimeoutMs(cluster.waits.retentionMs), intervalMs },
     );
     expect('CMP-024', kept, 'log start offset of a log above retention.bytes').atLeast(bySize.closedBelow);
 
@@ -75,7 +75,7 @@ export default defineCase({
     const found = await client.eventually(
       async () => recordOffsets(await client.fetchAll(table.topic, 0, start)),
       ({ length }) => length <= wanted.length,
-      { timeoutMs: patienceFor(cluster.waits.compactionMs), intervalMs },
+      { timeoutMs: backgroundTimeoutMs(cluster.waits.compactionMs), intervalMs },
     );
     expect('CMP-024', found, 'remaining offsets of the newer records').equals(wanted);
     evidence('cleaned', table.sent.length - Number(start) - found.length);

@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { CompactedTopic, dataOf, keyedRows, notYetCompacted } from '../../testkit/records/compacted-topic.ts';
-import { requireWork } from '../../testkit/records/control-topics.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
+import {
+  CompactedTopic,
+  dataRecords,
+  keyedRows,
+  notYetCompacted,
+} from '../../testkit/records/compacted-topic.ts';
+import { requireBackgroundWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const [written, damaged] = ['pay-100', 'pay-900'];
@@ -24,7 +29,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName, untestable } = context;
     const node = cluster.nodes[0]!;
     // Make sure now that the subject compacts at all. Later the damaged log could stop its cleaner.
-    await requireWork(context, 'compaction');
+    await requireBackgroundWork(context, 'compaction');
     const place = { replicas: [node] };
     const bad = await CompactedTopic.create(context, topicName('bad'), notYetCompacted, undefined, place);
     const good = await CompactedTopic.create(context, topicName('good'), {}, undefined, place);
@@ -52,12 +57,14 @@ export default defineCase({
       await good.send(keyedRows(40, 2, round));
       await good.closeSegment();
       const isCleaned = (found: readonly unknown[]): boolean => found.length <= good.survivors.length;
-      if (!isCleaned(dataOf(await good.readUntil(isCleaned))))
+      if (!isCleaned(dataRecords(await good.readUntil(isCleaned))))
         untestable('the cleaner does not go on beside a damaged log (CMP-022)');
     }
 
-    const batches = (await segmentsOf(cluster.disk(node), bad.topic)).flatMap(({ stream }) => stream.batches);
-    const intact = dataOf(batches.filter(({ crcValid }) => crcValid));
+    const batches = (await readSegments(cluster.disk(node), bad.topic)).flatMap(
+      ({ stream }) => stream.batches,
+    );
+    const intact = dataRecords(batches.filter(({ crcValid }) => crcValid));
     const isHidden = intact.some(({ value }) => value === damaged);
     const what = 'the damaged value is in a batch with a correct checksum';
     expect('CMP-038.1', isHidden, what, { key: 'new-checksum' }).equals(false);

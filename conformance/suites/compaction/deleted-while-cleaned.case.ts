@@ -1,17 +1,17 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { assigned, create } from '../../testkit/admin/topics.ts';
+import { assignedTopic, createTopics } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 /** Several times the pause of an idle cleaner. */
 const idleMs = 1_000;
 
 const isCleaned = async (table: CompactedTopic): Promise<boolean> =>
-  dataOf(await table.read()).length < table.sent.length;
+  dataRecords(await table.read()).length < table.sent.length;
 
 /** A topic that needs cleaning as soon as its segment is closed. */
 async function smallTable(context: CaseContext, suffix: string): Promise<CompactedTopic> {
@@ -61,12 +61,12 @@ export default defineCase({
       untestable('the cleaner was not busy with the topic');
     if (await isCleaned(table)) untestable('the cleaning ended before the deletion');
 
-    const onSameBroker = assigned(topic, [[0, [await client.leaderOf(topic)]]]);
+    const onSameBroker = assignedTopic(topic, [[0, [await client.leaderOf(topic)]]]);
     await client.deleteTopic(topic);
     // In ZooKeeper mode the name is taken until all replicas are deleted.
     await client.waitFor(
       promised('CMP-034', 'the creation of the new topic'),
-      async () => await create(client, client.version('CreateTopics', 7), [onSameBroker]),
+      async () => await createTopics(client, client.version('CreateTopics', 7), [onSameBroker]),
       (results) => results.get(topic)?.errorCode === NONE,
     );
     const bytes = batch(records(1, await wallClock(client), 'new'));
@@ -76,7 +76,7 @@ export default defineCase({
       ({ errorCode, offset }) => errorCode === NONE && offset === 0n,
     );
     await client.store(topic, 0, bytes);
-    const values = dataOf(await client.fetchAll(topic, 0)).map(({ value }) => value);
+    const values = dataRecords(await client.fetchAll(topic, 0)).map(({ value }) => value);
     expect('CMP-034', values, 'records of the new topic', 'log').equals(['new0']);
   },
 });

@@ -4,10 +4,10 @@
  * snapshots.
  */
 import { defineCase } from '../../case.ts';
-import { filesOf, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { partitionFiles, readSegments } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
-import { replacedProducer } from './replaced-producer.ts';
+import { writeReplacedProducer } from './replaced-producer.ts';
 
 export default defineCase({
   id: 'compaction/emptied-batch',
@@ -28,11 +28,11 @@ export default defineCase({
       timestamp,
       baseOffset: base,
       produce,
-    } = await replacedProducer(context);
+    } = await writeReplacedProducer(context);
     const found = await table.expectCleaned('CMP-007');
 
     const node = cluster.nodes[0]!;
-    const onDisk = (await segmentsOf(cluster.disk(node), table.topic)).flatMap(
+    const onDisk = (await readSegments(cluster.disk(node), table.topic)).flatMap(
       ({ stream }) => stream.batches,
     );
     const emptied = onDisk.find(({ baseOffset }) => baseOffset === base);
@@ -62,7 +62,7 @@ export default defineCase({
     if (emptied) evidence('emptied');
 
     await cluster.restart(node, 'kill', async (disk) => {
-      const derived = (await filesOf(disk, table.topic)).filter((name) => name.endsWith('.snapshot'));
+      const derived = (await partitionFiles(disk, table.topic)).filter((name) => name.endsWith('.snapshot'));
       for (const name of derived) await disk.remove(`${table.topic}-0/${name}`);
     });
     await untilServed(client, table.topic);

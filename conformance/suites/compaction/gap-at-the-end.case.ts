@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { CompactedTopic, recordOffsets } from '../../testkit/records/compacted-topic.ts';
@@ -30,7 +30,7 @@ export default defineCase({
     await setTopicConfigs(context, table.topic, { 'cleanup.policy': 'compact' });
 
     const { errorCode, batches } = await client.within(
-      patienceFor(cluster.waits.compactionMs),
+      backgroundTimeoutMs(cluster.waits.compactionMs),
       async () => await client.fetch(table.topic, 0, last),
       (response) => !recordOffsets(response.batches).includes(last),
       { intervalMs: 500 },

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { listDirectory, readSegments } from '../../testkit/files/partition-directory.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { openProducer, retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 const internalPartition = /^(__consumer_offsets|__transaction_state)-(\d+)$/;
@@ -33,9 +33,10 @@ export default defineCase({
     // The files look like this after the cleaner has removed the last batch, and a crash has emptied the
     // active segment.
     await cluster.restart(node, 'kill', async (disk) => {
-      for (const directory of await namesIn(disk, '')) {
+      for (const directory of await listDirectory(disk, '')) {
         const [, name, partition] = internalPartition.exec(directory) ?? [];
-        const last = name && (await segmentsOf(disk, name, Number(partition))).at(-1)?.stream.batches.at(-1);
+        const last =
+          name && (await readSegments(disk, name, Number(partition))).at(-1)?.stream.batches.at(-1);
         if (!last) continue;
         const base = String(lastOffset(last) + 1n + gap).padStart(20, '0');
         await disk.write(`${directory}/${base}.log`, new Uint8Array(0));
@@ -45,7 +46,10 @@ export default defineCase({
 
     const { committedOffset } = await fetchStableOffset(client, group, topic);
     expect('GOF-001', committedOffset, 'committed offset before the gap').equals(5n);
-    const { errorCode } = await settled(client, async () => await producer.followCoordinator().tryEnd(true));
+    const { errorCode } = await retryUntilFinal(
+      client,
+      async () => await producer.followCoordinator().tryEnd(true),
+    );
     expect('TXN-011', errorCode, 'error code of EndTxn for the transaction before the gap').isError('NONE');
   },
 });

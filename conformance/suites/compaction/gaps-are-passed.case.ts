@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
-import { continuesAt, offsetsOf } from '../../testkit/records/fetches.ts';
+import { continuesAt, offsetsInResponse } from '../../testkit/records/fetches.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
@@ -29,13 +29,13 @@ export default defineCase({
     await log.expectCleaned('CMP-009', 'remaining offsets after the first round');
     for (const at of [0, 1]) await log.send(keyedRows(4, 4, 'again', `replaced${at}-`));
     await log.closeSegment();
-    const remaining = offsetsOf({ batches: await log.expectCleaned('CMP-009') });
+    const remaining = offsetsInResponse({ batches: await log.expectCleaned('CMP-009') });
     const connection = await client.connect(await client.leaderOf(log.topic));
     const start = await offsetAt(client, log.topic, 0, 'earliest');
     const end = BigInt(log.sent.length);
     // The highest version fetches at every offset, and each other version at every third.
     const stride = version === client.version('Fetch') ? 1n : 3n;
-    await context.eachExample(sequence(start + (BigInt(version) % stride), end, stride), async (from) => {
+    await context.eachExample(numberRange(start + (BigInt(version) % stride), end, stride), async (from) => {
       const next = remaining.find((offset) => offset >= from) ?? end;
       const answer = await client.fetch(log.topic, 0, from, { version, connection });
       expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).isError('NONE');

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
-import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
 import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { expectProducers } from '../../testkit/records/derived-state.ts';
-import { type Log, replayed, writeScript } from '../../testkit/records/log-scripts.ts';
+import { type Log, replayLog, writeScript } from '../../testkit/records/log-scripts.ts';
 import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
@@ -26,7 +26,7 @@ const shown = (offset: bigint, isEmpty: boolean, hasHorizon: boolean): string =>
 
 /** Predicts the batches that remain when all keys of the log have later values. */
 function remains(log: Log, isPastHorizon: boolean): string[] {
-  const { producers } = replayed(log);
+  const { producers } = replayLog(log);
   const withData = new Set<bigint>();
   return log.flatMap((one) => {
     const producer = producers.get(one.producerId)!;
@@ -49,7 +49,7 @@ function remains(log: Log, isPastHorizon: boolean): string[] {
 async function indexedMarkers({ cluster }: CaseContext, topic: string): Promise<bigint[]> {
   const disk = cluster.disk(cluster.nodes[0]!);
   const markers: bigint[] = [];
-  for (const name of (await filesOf(disk, topic)).filter((one) => one.endsWith('.txnindex'))) {
+  for (const name of (await partitionFiles(disk, topic)).filter((one) => one.endsWith('.txnindex'))) {
     const bytes = await disk.read(`${topic}-0/${name}`);
     for (let at = 0; at + abortedEntryBytes <= bytes.length; at += abortedEntryBytes)
       markers.push(abortedEntry(bytes.subarray(at)).lastOffset);
@@ -96,7 +96,7 @@ export default defineCase({
       what: 'after cleaning',
       connection: await client.connect(),
     });
-    const { lastOffset: lastAbort } = replayed(log).aborted.at(-1)!;
+    const { lastOffset: lastAbort } = replayLog(log).aborted.at(-1)!;
     const indexed = await indexedMarkers(context, topic);
     expect(
       'MARK-016',

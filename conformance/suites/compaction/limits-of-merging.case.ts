@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import {
   createInSmallSegments,
-  recoveryPoints,
+  readSegments,
+  recoveryPointFile,
   replaceSegments,
-  segmentsOf,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, contents } from '../../testkit/records/batches.ts';
@@ -88,7 +88,7 @@ export default defineCase({
       await client.store(topic, 0, batch([{ key: 'k', value: 'v', timestamp: now }]));
     }
     await cluster.restart(node, 'kill', async (disk) => {
-      await disk.write(recoveryPoints, new Uint8Array(0));
+      await disk.write(recoveryPointFile, new Uint8Array(0));
       for (const { topic, segments, files } of all) {
         await replaceSegments(disk, topic, files[0]!);
         for (const [at, [base]] of segments.entries())
@@ -99,7 +99,7 @@ export default defineCase({
     await context.eachExample(all, async ({ topic, bases, files }) => {
       await untilServed(client, topic);
       await untilDirtyOffset(context, topic, 0, (offset) => offset === bases.at(-1));
-      const found = (await segmentsOf(cluster.disk(node), topic)).map(({ base }) => base);
+      const found = (await readSegments(cluster.disk(node), topic)).map(({ base }) => base);
       expect('CMP-023', found, `base offsets of ${topic}`).equals(bases);
       const kept = files.map((bytes) => parseBatches(bytes).at(-1)!);
       expect('CMP-019', contents(await client.fetchAll(topic, 0)), `records of ${topic}`).equals(

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { powerLosses } from '../../driver/subject/operations.ts';
-import { CompactedTopic, dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** A power loss takes whole blocks of 4 KiB, so the remaining records fill several. */
@@ -29,7 +29,7 @@ export default defineCase({
       await cluster.start(leader);
       await untilServed(client, log.topic);
 
-      const found = new Set(dataOf(await log.read()).map(({ offset }) => offset));
+      const found = new Set(dataRecords(await log.read()).map(({ offset }) => offset));
       const lost = log.survivingOffsets.filter((offset) => !found.has(offset));
       expect('CMP-037', lost, 'offsets that the power loss has taken from the cleaned log', 'lost-records')
         .equals([])

@@ -4,8 +4,8 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { CompactedTopic, dataRecords, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 import { Writer } from './writer.ts';
 
 export default defineCase({
@@ -46,13 +46,17 @@ export default defineCase({
       if (round === 2) await log.send([['k5', 'fourth']]);
       await log.closeSegment();
       const wanted = fromStart(log.survivors);
-      const found = fromStart(dataOf(await log.readUntil((all) => fromStart(all).length <= wanted.length)));
+      const found = fromStart(
+        dataRecords(await log.readUntil((all) => fromStart(all).length <= wanted.length)),
+      );
       const aborted = found.filter(({ offset }) => log.aborted.has(offset));
       expect('CMP-006', aborted, `aborted records after round ${round}`, 'cleaned-log').equals([]);
       expect('CMP-019', found, `records from the start on after round ${round}`).equals(wanted).orStop();
-      expect('CMP-002', await earliest(context, log.topic), `log start offset after round ${round}`).equals(
-        start,
-      );
+      expect(
+        'CMP-002',
+        await earliestOffset(context, log.topic),
+        `log start offset after round ${round}`,
+      ).equals(start);
     }
   },
 });

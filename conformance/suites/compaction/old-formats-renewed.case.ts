@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
+import {
+  expectOldSegmentCleaned,
+  keptRecords,
+  largestTimestamp,
+  legacyForms,
+  type OldTable,
+  plantOldTables,
+} from './old-tables.ts';
 
 const shapeOf = (one: ParsedBatch) => ({
   magic: one.magic,
@@ -18,11 +25,11 @@ const shapeOf = (one: ParsedBatch) => ({
 /** Predicts the batches of format 2 that replace the old messages and their compressed wrappers. */
 function shapesLeft(old: OldTable) {
   const { codec, stamped } = old.form;
-  return keptOf(old).map((records) => ({
+  return keptRecords(old).map((records) => ({
     magic: 2,
     codec,
     timestampType: stamped === true ? 'LogAppendTime' : 'CreateTime',
-    maxTimestamp: latestOf(records),
+    maxTimestamp: largestTimestamp(records),
     hasHorizon: records.some(({ value }) => value === null),
     producer: [-1n, -1, -1],
     partitionLeaderEpoch: -1,
@@ -41,15 +48,15 @@ export default defineCase({
   waitsFor: ['compaction'],
   destructive: true,
   sharesFaults: true,
-  minEvidence: { forms: forms.length, batches: 59 },
+  minEvidence: { forms: legacyForms.length, batches: 59 },
 
   async run(context) {
-    // Put a segment of format 0 or 1 on disk for each codec and timestamp type (`forms`), and have it
+    // Put a segment of format 0 or 1 on disk for each codec and timestamp type, and have it
     // cleaned. Each message or wrapper with a remaining record becomes a batch of format 2.
     const { expect, evidence } = context;
     await context.eachExample(await plantOldTables(context), async (old) => {
       const end = old.pieces.flatMap(({ seen }) => seen).at(-1)!.offset;
-      const batches = await cleanedOld(old, 'CMP-029');
+      const batches = await expectOldSegmentCleaned(old, 'CMP-029');
       const found = batches.filter(({ baseOffset }) => baseOffset <= end);
       expect('CMP-029', found.map(shapeOf), `batches of ${old.table.topic}`).equals(shapesLeft(old));
       const wrong = found.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);

@@ -2,7 +2,14 @@ import { defineCase } from '../../case.ts';
 import { lastOffsetOf } from '../../testkit/records/legacy-messages.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
+import {
+  expectOldSegmentCleaned,
+  keptRecords,
+  largestTimestamp,
+  legacyForms,
+  type OldTable,
+  plantOldTables,
+} from './old-tables.ts';
 
 const shapeOf = (one: ParsedBatch) => ({
   magic: one.magic,
@@ -17,12 +24,12 @@ const shapeOf = (one: ParsedBatch) => ({
 function shapesLeft(old: OldTable) {
   const { magic, codec, stamped } = old.form;
   const typed = stamped === true ? 'LogAppendTime' : 'CreateTime';
-  return keptOf(old).map((records) => ({
+  return keptRecords(old).map((records) => ({
     magic,
     codec,
     timestampType: magic === 0 ? 'NoTimestampType' : typed,
     offset: records.at(-1)!.offset,
-    timestamp: latestOf(records),
+    timestamp: largestTimestamp(records),
     offsets: records.map(({ offset }) => offset),
   }));
 }
@@ -36,15 +43,15 @@ export default defineCase({
   waitsFor: ['compaction'],
   destructive: true,
   sharesFaults: true,
-  minEvidence: { forms: forms.length, wholes: forms.length },
+  minEvidence: { forms: legacyForms.length, wholes: legacyForms.length },
 
   async run(context) {
-    // Put a segment of format 0 or 1 on disk for each codec and timestamp type (`forms`), and have it
+    // Put a segment of format 0 or 1 on disk for each codec and timestamp type, and have it
     // cleaned. The remaining messages keep their format, codec and timestamp type.
     const { expect, evidence } = context;
     await context.eachExample(await plantOldTables(context), async (old) => {
       const { table, pieces } = old;
-      const found = (await cleanedOld(old, 'CMP-025')).filter(({ magic }) => magic < 2);
+      const found = (await expectOldSegmentCleaned(old, 'CMP-025')).filter(({ magic }) => magic < 2);
       expect('CMP-025', found.map(shapeOf), `messages and wrappers of ${table.topic}`).equals(
         shapesLeft(old),
       );

@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import {
+  joinPieces,
+  plainMessages,
+  plantSegments,
+  recordsOfPieces,
+} from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
   CompactedTopic,
@@ -31,9 +36,9 @@ export default defineCase({
       { key: 'x', value: 'x'.repeat(segmentBytes - 300), timestamp },
       { key: null, value: 'nameless', timestamp },
     ];
-    const piece = plain(axis.magic === 0 ? 0 : 1, specs, 0n);
-    table.sent.push(...seenIn([piece]));
-    await plant(context, 'clean', new Map([[table.topic, bytesOf([piece])]]));
+    const piece = plainMessages(axis.magic === 0 ? 0 : 1, specs, 0n);
+    table.sent.push(...recordsOfPieces([piece]));
+    await plantSegments(context, 'clean', new Map([[table.topic, joinPieces([piece])]]));
     await table.closeSegment();
     // This log is dirtier than the second topic, so the cleaner takes it before that topic's second round.
     for (let round = 0; round < 2; round++) {

@@ -8,16 +8,23 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import {
+  joinPieces,
+  type Piece,
+  plainMessages,
+  plantSegments,
+  recordsOfPieces,
+  storedWrapper,
+} from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import {
+  encodeMessage,
   type Format,
   type Message,
-  message,
   messageSet,
-  seenOf,
+  recordsOfMessages,
 } from '../../testkit/records/legacy-messages.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { type Codec, codecNames, compress } from '../../wire/compression.ts';
@@ -30,7 +37,7 @@ export interface Form {
   readonly stamped?: boolean;
 }
 
-export const forms: readonly Form[] = [
+export const legacyForms: readonly Form[] = [
   ...([0, 1] as const).flatMap((magic) =>
     (['none', 'gzip', 'snappy', 'lz4'] as const).map((codec) => ({ magic, codec })),
   ),
@@ -62,8 +69,8 @@ function setsAt(now: bigint): Message[][] {
  * Encodes one message set for the segment. Returns its bytes, and the records that a consumer sees in them.
  */
 function pieceOf({ magic, codec, stamped }: Form, specs: readonly Message[], base: bigint): Piece {
-  if (codec === 'none') return plain(magic, specs, base);
-  if (stamped !== true) return packed(magic, codec, specs, base);
+  if (codec === 'none') return plainMessages(magic, specs, base);
+  if (stamped !== true) return storedWrapper(magic, codec, specs, base);
   const timestamp = specs[0]!.timestamp! + 1n;
   const inner = messageSet(
     1,
@@ -71,10 +78,10 @@ function pieceOf({ magic, codec, stamped }: Form, specs: readonly Message[], bas
   );
   const offset = base + BigInt(specs.length - 1);
   const attributes = logAppendTime | codecNames.indexOf(codec);
-  const bytes = message(1, { offset, timestamp, attributes, value: compress(codec, inner) });
+  const bytes = encodeMessage(1, { offset, timestamp, attributes, value: compress(codec, inner) });
   return {
     bytes,
-    seen: seenOf(
+    seen: recordsOfMessages(
       1,
       specs.map((spec) => ({ ...spec, timestamp })),
       base,
@@ -97,20 +104,20 @@ export interface OldTable {
 export async function plantOldTables(context: CaseContext): Promise<OldTable[]> {
   const now = await wallClock(context.client);
   const planted: OldTable[] = [];
-  for (const form of forms) {
+  for (const form of legacyForms) {
     const suffix = `${form.magic}-${form.codec}${form.stamped === true ? '-stamped' : ''}`;
     const table = await CompactedTopic.create(context, context.topicName(suffix));
     const pieces = setsAt(now).map((specs, at) => pieceOf(form, specs, BigInt(3 * at)));
-    table.sent.push(...seenIn(pieces));
+    table.sent.push(...recordsOfPieces(pieces));
     planted.push({ form, table, pieces });
   }
-  const segments = new Map(planted.map(({ table, pieces }) => [table.topic, bytesOf(pieces)]));
-  await plant(context, 'clean', segments);
+  const segments = new Map(planted.map(({ table, pieces }) => [table.topic, joinPieces(pieces)]));
+  await plantSegments(context, 'clean', segments);
   return planted;
 }
 
 /** The remaining records of each message or wrapper; without those that have none. */
-export function keptOf({ form, table, pieces }: OldTable): Content[][] {
+export function keptRecords({ form, table, pieces }: OldTable): Content[][] {
   const left = new Set(table.survivingOffsets);
   const kept = pieces.map(({ seen }) => seen.filter(({ offset }) => left.has(offset)));
   const entries = form.codec === 'none' ? kept.flat().map((one) => [one]) : kept;
@@ -118,11 +125,14 @@ export function keptOf({ form, table, pieces }: OldTable): Content[][] {
 }
 
 /** The largest timestamp. */
-export const latestOf = (records: readonly Content[]): bigint =>
+export const largestTimestamp = (records: readonly Content[]): bigint =>
   records.map(({ timestamp }) => timestamp).reduce((max, at) => (at > max ? at : max));
 
 /** Replaces the keys `x…`, closes the segment and expects that the old segment is cleaned. */
-export async function cleanedOld({ table }: OldTable, id: RequirementId): Promise<ParsedBatch[]> {
+export async function expectOldSegmentCleaned(
+  { table }: OldTable,
+  id: RequirementId,
+): Promise<ParsedBatch[]> {
   await table.send(['x0', 'x1', 'x2'].map((key) => [key, 'new']));
   await table.closeSegment();
   const batches = await table.expectCleaned(id, `offsets that are left of ${table.topic}`);

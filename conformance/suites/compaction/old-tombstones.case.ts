@@ -1,7 +1,19 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import {
+  joinPieces,
+  type Piece,
+  plainMessages,
+  plantSegments,
+  recordsOfPieces,
+  storedWrapper,
+} from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { CompactedTopic, dataOf, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
+import {
+  CompactedTopic,
+  dataRecords,
+  keyedRows,
+  segmentBytes,
+} from '../../testkit/records/compacted-topic.ts';
 import type { Message } from '../../testkit/records/legacy-messages.ts';
 
 const retentionMs = 2_000;
@@ -14,12 +26,12 @@ function piecesAt(now: bigint): Piece[] {
   const gone = (number: number): Message => ({ key: `gone${number}`, value: null, timestamp: now });
   const kept = (key: string): Message => ({ key, value: 'here', timestamp: now });
   return [
-    plain(0, [kept('x'), gone(0)], 0n),
-    packed(0, 'gzip', [gone(1), kept('a'), kept('b')], 2n),
-    plain(1, [gone(2), kept('c')], 5n),
-    packed(1, 'gzip', [kept('d'), kept('e'), gone(3)], 7n),
-    packed(1, 'gzip', [gone(4)], 10n),
-    plain(1, [{ key: 'large', value: 'x'.repeat(segmentBytes - 700), timestamp: now }], 11n),
+    plainMessages(0, [kept('x'), gone(0)], 0n),
+    storedWrapper(0, 'gzip', [gone(1), kept('a'), kept('b')], 2n),
+    plainMessages(1, [gone(2), kept('c')], 5n),
+    storedWrapper(1, 'gzip', [kept('d'), kept('e'), gone(3)], 7n),
+    storedWrapper(1, 'gzip', [gone(4)], 10n),
+    plainMessages(1, [{ key: 'large', value: 'x'.repeat(segmentBytes - 700), timestamp: now }], 11n),
   ];
 }
 
@@ -40,9 +52,9 @@ export default defineCase({
     const configs = { 'delete.retention.ms': String(retentionMs) };
     const table = await CompactedTopic.create(context, topicName(), configs);
     const pieces = piecesAt(await wallClock(client));
-    table.sent.push(...seenIn(pieces));
+    table.sent.push(...recordsOfPieces(pieces));
     const tombstones = table.sent.filter(({ value }) => value === null);
-    await plant(context, 'clean', new Map([[table.topic, bytesOf(pieces)]]));
+    await plantSegments(context, 'clean', new Map([[table.topic, joinPieces(pieces)]]));
     await client.sleep(retentionMs + 1_500);
 
     // Nothing was cleaned before, so no segment shows that the tombstones were in the clean part for long.
@@ -57,7 +69,7 @@ export default defineCase({
     await table.closeSegment();
     const left = table.survivors.length - tombstones.length;
     const batches = await table.readUntil((found) => found.length <= left);
-    const still = dataOf(batches).filter(({ value }) => value === null);
+    const still = dataRecords(batches).filter(({ value }) => value === null);
     expect('CMP-026', still, 'remaining tombstones after a later cleaning').equals([]);
     const keys = new Set(tombstones.map(({ key }) => key!));
     table.expectWhole(batches, 'without the tombstones', keys);

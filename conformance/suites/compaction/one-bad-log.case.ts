@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
-import { requireWork } from '../../testkit/records/control-topics.ts';
+import { requireBackgroundWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** Where the records of a batch begin: a length that no record has makes the batch unreadable. */
@@ -24,7 +24,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const node = cluster.nodes[0]!;
     // Make sure now that the subject compacts at all. Later the damaged log could stop its cleaner.
-    await requireWork(context, 'compaction');
+    await requireBackgroundWork(context, 'compaction');
     // min.compaction.lag.ms prevents that a log is cleaned before it is damaged.
     const late = { 'min.compaction.lag.ms': '5000' };
     const bad = await CompactedTopic.create(context, topicName('bad'), late);
@@ -42,14 +42,14 @@ export default defineCase({
     });
     await untilServed(client, good.topic);
     const disk = cluster.disk(node);
-    const before = await segmentsOf(disk, bad.topic);
+    const before = await readSegments(disk, bad.topic);
     await good.expectCleaned('CMP-022', 'remaining offsets of the valid log');
     await good.cleanRound(
       'CMP-022',
       keyedRows(40, 2, 'more'),
       'remaining offsets of the valid log, a round later',
     );
-    const closed = (await segmentsOf(disk, bad.topic)).map(({ base, sizeBytes }) => [base, sizeBytes]);
+    const closed = (await readSegments(disk, bad.topic)).map(({ base, sizeBytes }) => [base, sizeBytes]);
     expect('CMP-022', closed, 'bases and sizes of the segments of the damaged log', 'other').equals(
       before.map(({ base, sizeBytes }) => [base, sizeBytes]),
     );

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { Writer } from './writer.ts';
 
 export default defineCase({
@@ -26,7 +26,7 @@ export default defineCase({
     const control = await CompactedTopic.create(context, topicName('control'));
     for (const round of [1, 2])
       await control.cleanRound('CMP-019', keyedRows(9, 1, round), 'remaining offsets in another topic');
-    const isKept = dataOf(await log.read()).some(({ value }) => value === 'committed');
+    const isKept = dataRecords(await log.read()).some(({ value }) => value === 'committed');
     const what = 'whether a committed value stays while an open transaction has its key';
     expect('CMP-003.2', isKept, what, 'lost-records').equals(true).orStop();
 

@@ -7,7 +7,7 @@ import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
-import { replacedProducer } from './replaced-producer.ts';
+import { writeReplacedProducer } from './replaced-producer.ts';
 
 export default defineCase({
   id: 'compaction/producers-go-on',
@@ -23,7 +23,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, axis, evidence } = context;
-    const { table, baseOffset: base, produce } = await replacedProducer(context);
+    const { table, baseOffset: base, produce } = await writeReplacedProducer(context);
     await table.expectCleaned('CMP-007');
 
     if (axis.how !== 'none') {

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { CompactedTopic, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
@@ -22,7 +22,7 @@ export default defineCase({
       log.expectWhole(batches, `after round ${round}`);
       evidence('rounds');
     }
-    const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), log.topic);
+    const segments = await readSegments(cluster.disk(cluster.nodes[0]!), log.topic);
     const closed = segments.slice(0, -1);
     expect('CMP-023', closed[0]?.base, 'base of the first segment').equals(0n);
     // Segments of the last round may remain separate; those of the three rounds before must have been merged.

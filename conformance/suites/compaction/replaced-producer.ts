@@ -19,7 +19,7 @@ interface ReplacedProducer {
   produce(baseSequence: number): ReturnType<Client['produce']>;
 }
 
-export async function replacedProducer(context: CaseContext): Promise<ReplacedProducer> {
+export async function writeReplacedProducer(context: CaseContext): Promise<ReplacedProducer> {
   const { client, topicName } = context;
   const table = await CompactedTopic.create(context, topicName());
   const { producerId, producerEpoch } = await client.initProducerId();

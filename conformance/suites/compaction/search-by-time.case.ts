@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { CompactedTopic, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 import { expectFoundByTime } from './found-by-time.ts';
@@ -64,7 +64,7 @@ export default defineCase({
       await log.sendRecords(replaced.map((step) => ({ key: `k${step}`, value: 'second', timestamp })));
       await log.closeSegment(timestamp);
       await log.expectCleaned('CMP-019', `remaining offsets ${when}`);
-      await context.eachExample(sequence(0, last + 1), async (step) => {
+      await context.eachExample(numberRange(0, last + 1), async (step) => {
         await expectFoundByTime(
           context,
           log,

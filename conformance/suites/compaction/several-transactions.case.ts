@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -33,7 +33,7 @@ export default defineCase({
       log.expectWhole(cleaned, name);
       // If records are lost, the checks above have reported it. A marker may then follow the records of
       // another transaction, so the next check would mislead.
-      if (dataOf(cleaned).length < log.survivingOffsets.length) return;
+      if (dataRecords(cleaned).length < log.survivingOffsets.length) return;
 
       const found = (await committedIn(client, log.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${name}`, 'cleaned-log').equals(

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataRecords, keyedRows } from '../../testkit/records/compacted-topic.ts';
 
 /**
  * The number of keys between a value and its tombstone. The offset map holds about 450, so the cleaner needs
@@ -32,7 +32,7 @@ export default defineCase({
     await log.closeSegment();
 
     const batches = await log.readUntil((found) => found.every(({ value }) => value !== 'replaced'));
-    const values = dataOf(batches)
+    const values = dataRecords(batches)
       .filter(({ key }) => key === 'deleted' || key === 'last')
       .flatMap(({ value }) => value ?? []);
     context

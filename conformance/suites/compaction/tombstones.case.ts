@@ -3,7 +3,7 @@ import { preparation } from '../../driver/waits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
   CompactedTopic,
-  dataOf,
+  dataRecords,
   earlyTombstones,
   keyedRows,
   type Row,
@@ -81,7 +81,7 @@ export default defineCase({
         'CMP-004',
         found,
         `remaining offsets ${earliest - now} ms before the horizon`,
-        earlyTombstones(table.survivors, dataOf(batches)).length > 0
+        earlyTombstones(table.survivors, dataRecords(batches)).length > 0
           ? { consequence: 'records' }
           : 'cleaned-log',
       ).equals(expected);
@@ -100,7 +100,7 @@ export default defineCase({
     await table.send(keyedRows(20, 2, 'after'));
     await table.closeSegment();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));
-    const tombstones = dataOf(batches).filter(({ value }) => value === null);
+    const tombstones = dataRecords(batches).filter(({ value }) => value === null);
     expect('CMP-033', tombstones, 'tombstones after delete.retention.ms').equals([]);
     expect('CMP-005', tombstones, 'tombstones after a cleaning later than their delete horizon').equals([]);
     table.expectWhole(batches, 'after the delete horizon', new Set(deleted.map(([key]) => key)));

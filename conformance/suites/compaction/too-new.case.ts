@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { CompactedTopic, dataOf, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
+import {
+  CompactedTopic,
+  dataRecords,
+  keyedRows,
+  recordOffsets,
+} from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -46,7 +51,7 @@ export default defineCase({
       evidence('cleaned');
     }
     const batches = await aged.readUntil((found) => found.length < aged.sent.length);
-    const found = dataOf(batches);
+    const found = dataRecords(batches);
     const removed = aged.sent.filter(({ offset }) => !found.some((one) => one.offset === offset));
     expect('CMP-003.1', removed.length, 'old records that were cleaned').atLeast(1);
     expect(

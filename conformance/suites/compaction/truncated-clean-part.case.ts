@@ -4,7 +4,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content } from '../../testkit/records/batches.ts';
 import {
   CompactedTopic,
-  dataOf,
+  dataRecords,
   keyedRows,
   type Row,
   segmentBytes,
@@ -45,7 +45,7 @@ export default defineCase({
     const untilCleaned = async (key: string): Promise<void> => {
       await write(keyedRows(2, 1, key, key));
       await closeSegment();
-      const found = dataOf(await log.readUntil((records) => countOf(records, `${key}0`) === 1));
+      const found = dataRecords(await log.readUntil((records) => countOf(records, `${key}0`) === 1));
       if (countOf(found, `${key}0`) !== 1) untestable('the cleaner did not clean the log');
     };
 
@@ -68,7 +68,7 @@ export default defineCase({
     await untilLeader(context, topic, [cleaned], 'ELE-001');
 
     await untilCleaned('second');
-    const found = dataOf(await log.readUntil((records) => countOf(records, 'reused0') <= 1));
+    const found = dataRecords(await log.readUntil((records) => countOf(records, 'reused0') <= 1));
     const what = 'records of a key that was written twice at offsets that were cleaned before the truncation';
     expect('CMP-036', countOf(found, 'reused0'), what).equals(1);
   },

@@ -4,8 +4,8 @@ import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content } from '../../testkit/records/batches.ts';
-import { dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
-import { endOf } from '../../testkit/records/log-scripts.ts';
+import { dataRecords, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
+import { endOffsetAfter } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 /** Several times the pause of an idle cleaner. */
@@ -43,17 +43,20 @@ export default defineCase({
     const commit = async (...batches: readonly (readonly Row[])[]): Promise<void> => {
       for (const rows of batches) {
         const timestamp = began + BigInt(2 * segmentMs * leader.batches.length);
-        const place = { baseOffset: endOf(leader.batches), partitionLeaderEpoch: leader.leaderEpoch };
+        const place = {
+          baseOffset: endOffsetAfter(leader.batches),
+          partitionLeaderEpoch: leader.leaderEpoch,
+        };
         const records = rows.map(([key, value]) => ({ key, value, timestamp }));
         leader.batches = [...leader.batches, ...parseBatches(batch(records, place))];
       }
       await leader.untilCopied();
-      leader.highWatermark = endOf(leader.batches);
+      leader.highWatermark = endOffsetAfter(leader.batches);
       for (let fetches = 0; fetches < 2; fetches++) await leader.untilCopied();
     };
     const connection = await client.connect(cluster.nodes[0]);
     const recordsFrom = async (offset: bigint): Promise<Content[]> =>
-      dataOf((await client.fetch(leader.topic, 0, offset, { connection, maxWaitMs: 0 })).batches);
+      dataRecords((await client.fetch(leader.topic, 0, offset, { connection, maxWaitMs: 0 })).batches);
     const valuesOfKey = async (): Promise<unknown[]> =>
       (await recordsFrom(0n)).filter(({ key }) => key === 'key').map(({ value }) => value);
 
@@ -85,7 +88,7 @@ export default defineCase({
 
     await leader.nextEpoch();
     leader.batches = leader.batches.slice(0, 1);
-    const truncatedTo = endOf(leader.batches);
+    const truncatedTo = endOffsetAfter(leader.batches);
     leader.highWatermark = truncatedTo;
     await leader.untilCopied('REP-001');
     await requireKept();

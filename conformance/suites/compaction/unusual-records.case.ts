@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import {
-  anyTime,
+  anyTimestampSettings,
   lookUpEachRow,
   roomForAnyRow,
   storeUnusual,
@@ -33,7 +33,7 @@ export default defineCase({
     // Store batches with extreme lengths and timestamps, called rows here, and make the cleaner rewrite each.
     // The records stay unchanged, and a lookup by time still finds them.
     const log = await CompactedTopic.create(context, context.topicName(), {}, roomForAnyRow, {
-      optionalConfigs: anyTime,
+      optionalConfigs: anyTimestampSettings,
     });
     const rows = await storeUnusual(context, log.topic, toBeRewritten);
     log.sent.push(...rows.flat());

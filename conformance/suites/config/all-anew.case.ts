@@ -1,11 +1,11 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
+  changeConfigs,
   createWithSomeSetting,
-  errorsOf,
   SET,
   TOPIC,
-  valuesOf,
+  topicConfigValues,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
 
@@ -25,15 +25,20 @@ export default defineCase({
     const keys = ['retention.ms', other];
     const fresh = topicName('fresh');
     await client.createTopic(fresh, { subjectDefaults: true });
-    const byDefault = await valuesOf(client, fresh, keys);
+    const byDefault = await topicConfigValues(client, fresh, keys);
 
     const anew = [['retention.ms', SET, '6000'] as const];
     expect
-      .undeclared('PIPE-011', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes', 'error')
+      .undeclared(
+        'PIPE-011',
+        await changeConfigs(client, [[TOPIC, topic, anew]], options),
+        'error codes',
+        'error',
+      )
       .equals([NONE])
       .orStop();
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '6000');
-    expect('CFG-009', await valuesOf(client, topic, keys), 'the settings of the request').equals({
+    expect('CFG-009', await topicConfigValues(client, topic, keys), 'the settings of the request').equals({
       'retention.ms': '6000',
       [other]: byDefault[other],
     });
@@ -42,7 +47,7 @@ export default defineCase({
     expect
       .undeclared(
         'PIPE-011',
-        await errorsOf(client, [[TOPIC, topic, both]], options),
+        await changeConfigs(client, [[TOPIC, topic, both]], options),
         'two settings',
         'error',
       )
@@ -51,12 +56,17 @@ export default defineCase({
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '8000');
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, other], '9000');
 
-    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, []]], options), 'no settings', 'error').equals([
-      NONE,
-    ]);
+    expect(
+      'CFG-009',
+      await changeConfigs(client, [[TOPIC, topic, []]], options),
+      'no settings',
+      'error',
+    ).equals([NONE]);
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
-    expect('CFG-009', await valuesOf(client, topic, keys), 'after a request without settings').equals(
-      byDefault,
-    );
+    expect(
+      'CFG-009',
+      await topicConfigValues(client, topic, keys),
+      'after a request without settings',
+    ).equals(byDefault);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 /** Public topic configurations that every release of Kafka since 3.9 defines. */
 const names = [
@@ -25,7 +25,7 @@ export default defineCase({
   async run({ client, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const entries = await described(client, TOPIC, topic);
+    const entries = await describeConfigs(client, TOPIC, topic);
     const missing = names.filter((name) => !entries.has(name));
     expect('CFG-033', missing, 'configurations that are missing').equals([]);
     evidence('listed', names.length - missing.length);

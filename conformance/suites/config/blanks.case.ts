@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC, untilConfigValue } from '../../testkit/admin/configs.ts';
 
 const name = 'compression.type';
 
@@ -15,9 +15,9 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     await context.eachExample(['gzip ', ' zstd'], async (value) => {
-      const codes = await errorsOf(client, [[TOPIC, topic, [[name, SET, value]]]]);
+      const codes = await changeConfigs(client, [[TOPIC, topic, [[name, SET, value]]]]);
       expect('CFG-030', codes, `error codes of "${value}"`, 'error').equals([NONE]).orStop();
-      const shown = await untilValue(client, [TOPIC, topic, name], value.trim());
+      const shown = await untilConfigValue(client, [TOPIC, topic, name], value.trim());
       expect('CFG-030', shown, name).equals(value.trim());
     });
   },

@@ -1,23 +1,23 @@
 import { defineCase } from '../../case.ts';
 import { BROKER } from '../../testkit/admin/configs.ts';
-import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
+import { expectLimits, fileAtLimits, type Trial, trialsAtLimits, trialsOf } from './limits.ts';
 
 const mebibyte = 1_048_576;
 
 /**
- * A trial is a change with validate_only. `between` tries both limits and the numbers just outside them;
- * `trialsOf` takes the valid values, the invalid ones, and other settings of the same request. A thread count
- * may at most be halved or doubled: server.properties has 9 I/O, 4 cleaner and 4 network threads.
+ * A trial is a change with validate_only. `trialsAtLimits` tries both limits and the numbers just outside
+ * them; `trialsOf` takes the valid values, the invalid ones, and other settings of the same request. A thread
+ * count may at most be halved or doubled: server.properties has 9 I/O, 4 cleaner and 4 network threads.
  */
 const threads: readonly Trial[] = [
-  ...between('num.io.threads', 4, 18),
-  ...between('log.cleaner.threads', 2, 8),
+  ...trialsAtLimits('num.io.threads', 4, 18),
+  ...trialsAtLimits('log.cleaner.threads', 2, 8),
 ];
 
 const others: readonly Trial[] = [
-  ...between('num.network.threads', 2, 8),
-  ...between('background.threads', 5, 20),
-  ...between('num.replica.fetchers', 1, 2),
+  ...trialsAtLimits('num.network.threads', 2, 8),
+  ...trialsAtLimits('background.threads', 5, 20),
+  ...trialsAtLimits('num.replica.fetchers', 1, 2),
   ...trialsOf('max.connections', [1], [0]),
   ...trialsOf('max.connection.creation.rate', [1], [0]),
   ...trialsOf('listener.name.plaintext.max.connection.creation.rate', [1], ['fast']),

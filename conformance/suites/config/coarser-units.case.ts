@@ -3,13 +3,13 @@ import { defineCase } from '../../case.ts';
 import type { ConfigEntry } from '../../testkit/admin/configs.ts';
 import {
   BROKER,
+  changeConfigs,
   DELETE,
-  described,
-  errorsOf,
+  describeConfigs,
   SET,
   TOPIC,
-  until,
-  valuesOf,
+  topicConfigValues,
+  untilConfig,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
 import { fileAtLimits } from './limits.ts';
@@ -41,10 +41,12 @@ export default defineCase({
       'segment.jitter.ms': '3600000',
       'flush.ms': '7000',
     };
-    expect('CFG-041', await valuesOf(client, topic, Object.keys(converted)), 'values').equals(converted);
+    expect('CFG-041', await topicConfigValues(client, topic, Object.keys(converted)), 'values').equals(
+      converted,
+    );
 
     const coarser = [`${minutes}=90 (4)`, `${hours}=168 (5)`];
-    const entries = await described(client, BROKER, node, null, { includeSynonyms: true });
+    const entries = await describeConfigs(client, BROKER, node, null, { includeSynonyms: true });
     for (const [name, synonyms] of [
       [minutes, coarser],
       [hours, coarser.slice(1)],
@@ -53,14 +55,18 @@ export default defineCase({
     ] as const)
       expect('CFG-041', synonymsOf(entries.get(name)), `synonyms of ${name}`).equals(synonyms);
 
-    const codes = await errorsOf(client, [[BROKER, node, [[millis, SET, '7000000']]]]);
+    const codes = await changeConfigs(client, [[BROKER, node, [[millis, SET, '7000000']]]]);
     expect('CFG-041', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
-    const finer = await until(client, [TOPIC, topic, 'retention.ms'], (entry) => entry?.value === '7000000');
+    const finer = await untilConfig(
+      client,
+      [TOPIC, topic, 'retention.ms'],
+      (entry) => entry?.value === '7000000',
+    );
     expect('CFG-041', synonymsOf(finer), `synonyms of retention.ms with ${millis}`).equals([
       `${millis}=7000000 (2)`,
       ...coarser,
     ]);
-    await errorsOf(client, [[BROKER, node, [[millis, DELETE, null]]]]);
+    await changeConfigs(client, [[BROKER, node, [[millis, DELETE, null]]]]);
     await waitForConfig(client, 'CFG-041', [TOPIC, topic, 'retention.ms'], converted['retention.ms']);
   },
 });

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
-  allBrokers,
   BROKER,
+  changeConfigs,
+  clusterDefaultResource,
   DELETE,
-  described,
-  errorsOf,
+  describeConfigs,
   setBrokerConfigs,
   TOPIC,
   waitForConfig,
@@ -38,16 +38,16 @@ export default defineCase({
       expect('CFG-022.1', errorCode, what).isError(error);
       evidence('produced');
     };
-    const before = (await described(client, TOPIC, plain, [topicLimit])).get(topicLimit)?.value;
+    const before = (await describeConfigs(client, TOPIC, plain, [topicLimit])).get(topicLimit)?.value;
     const limit = String(bytes.length - 1);
-    await setBrokerConfigs(client, allBrokers, { [brokerLimit]: limit });
+    await setBrokerConfigs(client, clusterDefaultResource, { [brokerLimit]: limit });
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, topicLimit], limit);
     await independently(
       context,
       () => produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE'),
       () => produce(own, 'a topic with a value of its own', 'NONE'),
     );
-    await errorsOf(client, [[BROKER, '', [[brokerLimit, DELETE, null]]]]);
+    await changeConfigs(client, [[BROKER, '', [[brokerLimit, DELETE, null]]]]);
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, topicLimit], before);
     await produce(plain, 'after the setting was deleted', 'NONE');
     await client.expectAlive();

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { key, ofDeleted, recreateTopic, valueOfKey } from './recreation.ts';
+import { readRecreatedSetting, recreatedSetting, recreateTopic, valueInDeletedTopic } from './recreation.ts';
 
 export default defineCase({
   id: 'config/deleted-topic',
@@ -12,16 +12,25 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
-    // Create a topic with retention.bytes (`key`), delete it, and create it again without settings. It must
-    // not have the old value (`ofDeleted`), even after a restart.
+    // Create a topic with retention.bytes, delete it, and create it again without settings. It must
+    // not have the old value, even after a restart.
     const { client, cluster, expect } = context;
     const topic = await recreateTopic(context);
-    expect('CFG-038', await valueOfKey(context, topic), `${key} of the new topic`).notEquals(ofDeleted);
+    expect(
+      'CFG-038',
+      await readRecreatedSetting(context, topic),
+      `${recreatedSetting} of the new topic`,
+    ).notEquals(valueInDeletedTopic);
 
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
-    expect('CFG-038', await valueOfKey(context, topic), `${key} of the new topic after a restart`, {
-      key: 'after-restart',
-    }).notEquals(ofDeleted);
+    expect(
+      'CFG-038',
+      await readRecreatedSetting(context, topic),
+      `${recreatedSetting} of the new topic after a restart`,
+      {
+        key: 'after-restart',
+      },
+    ).notEquals(valueInDeletedTopic);
   },
 });

@@ -1,25 +1,25 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import { changeConfigs, describeConfigs, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
+import { expectLimits, fileAtLimits, type Trial, trialsAtLimits, trialsOf } from './limits.ts';
 
 const GROUP = 32;
 const [interval, timeout] = ['consumer.heartbeat.interval.ms', 'consumer.session.timeout.ms'];
 
 /**
- * Changes with validate_only. `between` tries both limits and the numbers just outside them; `trialsOf` takes
- * the valid values and then the invalid ones. The limits of consumer groups come from server.properties, and
- * the others are Kafka's defaults.
+ * Changes with validate_only. `trialsAtLimits` tries both limits and the numbers just outside them;
+ * `trialsOf` takes the valid values and then the invalid ones. The limits of consumer groups come from
+ * server.properties, and the others are Kafka's defaults.
  */
 const trials: readonly Trial[] = [
-  ...between(interval, 2_000, 12_000),
-  ...between(timeout, 10_000, 30_000),
+  ...trialsAtLimits(interval, 2_000, 12_000),
+  ...trialsAtLimits(timeout, 10_000, 30_000),
   ...trialsOf(interval, [9_999], [10_000, 10_001, 'often'], { [timeout]: 10_000 }),
-  ...between('share.heartbeat.interval.ms', 5_000, 15_000),
-  ...between('share.record.lock.duration.ms', 15_000, 60_000),
-  ...between('streams.session.timeout.ms', 45_000, 60_000),
-  ...between('streams.num.standby.replicas', 0, 2),
+  ...trialsAtLimits('share.heartbeat.interval.ms', 5_000, 15_000),
+  ...trialsAtLimits('share.record.lock.duration.ms', 15_000, 60_000),
+  ...trialsAtLimits('streams.session.timeout.ms', 45_000, 60_000),
+  ...trialsAtLimits('streams.num.standby.replicas', 0, 2),
   ...trialsOf('streams.initial.rebalance.delay.ms', [0, 2 ** 31 - 1], [-1]),
   ...trialsOf('share.auto.offset.reset', ['earliest', 'by_duration:P1DT2H'], ['first', 'by_duration:1h']),
   ...trialsOf('share.isolation.level', ['read_committed'], ['by_duration:P1D']),
@@ -47,10 +47,10 @@ export default defineCase({
     await expectLimits(context, 'CFG-042', [GROUP, group], ['INVALID_CONFIG'], trials);
     await expectLimits(context, 'CFG-042', [GROUP, ''], ['INVALID_REQUEST'], trialsOf(interval, [], [5_000]));
 
-    const codes = await errorsOf(client, [[GROUP, group, [[interval, SET, '2000']]]]);
+    const codes = await changeConfigs(client, [[GROUP, group, [[interval, SET, '2000']]]]);
     expect('CFG-042', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-042', [GROUP, group, interval], '2000');
-    const entries = await described(client, GROUP, group);
+    const entries = await describeConfigs(client, GROUP, group);
     // The source 8 is a setting of the group, 4 server.properties, and 5 the default.
     for (const [name, value, source] of [
       [interval, '2000', 8],

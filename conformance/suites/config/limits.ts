@@ -4,7 +4,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET } from '../../testkit/admin/configs.ts';
 
 export type Settings = Readonly<Record<string, string | number | bigint>>;
 
@@ -26,7 +26,7 @@ export const trialsOf = (name: string, valid: Values, invalid: Values, beside: S
   }));
 
 /** Makes valid trials for both limits, and invalid ones for the numbers just outside them. */
-export const between = (name: string, min: number, max: number, beside: Settings = {}): Trial[] =>
+export const trialsAtLimits = (name: string, min: number, max: number, beside: Settings = {}): Trial[] =>
   trialsOf(name, [min, max], [min - 1, max + 1], beside);
 
 /** Expects error 0 for the valid trials, and one of `errors` for the others. */
@@ -39,7 +39,7 @@ export async function expectLimits(
 ): Promise<void> {
   await eachExample(trials, async ({ settings, isValid }) => {
     const changes = Object.entries(settings).map(([name, value]) => [name, SET, String(value)] as const);
-    const [code] = await errorsOf(client, [[type, resource, changes]], { validateOnly: true });
+    const [code] = await changeConfigs(client, [[type, resource, changes]], { validateOnly: true });
     const what = changes.map(([name, , value]) => `${name}="${value}"`).join(' and ');
     expect(id, code, `error code for ${what} of "${resource}"`).isOneOfErrors(isValid ? ['NONE'] : errors);
   });

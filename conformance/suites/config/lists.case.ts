@@ -2,14 +2,14 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   APPEND,
+  changeConfigs,
   DELETE,
-  described,
-  errorsOf,
+  describeConfigs,
   requireSettings,
   SET,
   SUBTRACT,
   TOPIC,
-  until,
+  untilConfig,
 } from '../../testkit/admin/configs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 
@@ -44,7 +44,7 @@ export default defineCase({
     const version = Number(axis.version);
     const topic = topicName();
     await client.createTopic(topic);
-    const fresh = (await described(client, TOPIC, topic, ['cleanup.policy'])).get('cleanup.policy');
+    const fresh = (await describeConfigs(client, TOPIC, topic, ['cleanup.policy'])).get('cleanup.policy');
     // The steps expect Kafka's default, `delete`. So neither server.properties (source 4) nor the topic
     // (source 1) may set the policy otherwise.
     const chosen = fresh?.configSource === 4 && fresh.value !== 'delete';
@@ -54,10 +54,13 @@ export default defineCase({
       for (const [operation, value, list] of steps) {
         const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
         const what = `after operation ${operation} with ${value}`;
-        expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`, 'error').equals(
-          [NONE],
-        );
-        const entry = await until(
+        expect(
+          'CFG-008',
+          await changeConfigs(client, change, { version }),
+          `error codes ${what}`,
+          'error',
+        ).equals([NONE]);
+        const entry = await untilConfig(
           client,
           [TOPIC, topic, 'cleanup.policy'],
           (row) => sorted(row?.value) === sorted(list),
@@ -68,7 +71,7 @@ export default defineCase({
     const changeNumber = async (): Promise<void> => {
       await eachExample([APPEND, SUBTRACT], async (operation) => {
         const change = [[TOPIC, topic, [['retention.ms', operation, '5'] as const]] as const];
-        const [code] = await errorsOf(client, change, { version });
+        const [code] = await changeConfigs(client, change, { version });
         expect('CFG-008', code, `operation ${operation} on a number`).isError('INVALID_CONFIG');
       });
     };

@@ -8,7 +8,7 @@ import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/group
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 /**
  * The settings that only change when and how work is done. Timeouts and limits of clients are not among them.
@@ -90,7 +90,7 @@ export default defineCase({
     await old.closeSegment();
     await old.closeSegment();
     const logStart = await client.eventually(
-      async () => await earliest(context, old.topic),
+      async () => await earliestOffset(context, old.topic),
       (offset) => offset > 0n,
       { timeoutMs: 60_000, intervalMs: 200 },
     );

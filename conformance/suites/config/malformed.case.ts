@@ -3,10 +3,10 @@ import { invalidRequest } from '../../driver/endings.ts';
 import {
   APPEND,
   type ChangedResource,
-  change,
-  changingApis,
+  configChangeApis,
   SET,
   SUBTRACT,
+  sendConfigChanges,
   TOPIC,
 } from '../../testkit/admin/configs.ts';
 
@@ -41,7 +41,7 @@ export default defineCase({
   why: 'The order of two contradictory changes must not decide which one applies.',
   checks: ['CFG-012'],
   apis: { AlterConfigs: 0, IncrementalAlterConfigs: 0 },
-  axes: { api: changingApis },
+  axes: { api: configChangeApis },
   minEvidence: { refused: 4 },
 
   async run(context) {
@@ -52,7 +52,7 @@ export default defineCase({
     const all = api === 'AlterConfigs' ? faults : { ...faults, ...incrementalOnly };
     await context.eachExample(Object.entries(all), async ([what, resources]) => {
       const asked = resources(topic);
-      const results = await invalidRequest('CFG-012', api, change(client, asked, { api }));
+      const results = await invalidRequest('CFG-012', api, sendConfigChanges(client, asked, { api }));
       expect('CFG-012', results.length, `${what}: number of results`).equals(asked.length);
       for (const row of results) {
         expect('CFG-012', row.errorCode, what).isError('INVALID_REQUEST');

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
-import { DELETE, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
+import { changeConfigs, DELETE, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { readBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';
 
@@ -52,7 +52,7 @@ export default defineCase({
       [['retention.ms', DELETE, null]],
     ] as const;
     for (const change of changes) {
-      const codes = await errorsOf(client, [[TOPIC, topic, change]]);
+      const codes = await changeConfigs(client, [[TOPIC, topic, change]]);
       expect('CFG-026', codes, 'error codes', 'error').equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-007', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { BROKER, describeAll, TOPIC } from '../../testkit/admin/configs.ts';
+import { BROKER, sendDescribeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/not-described',
@@ -23,7 +23,7 @@ export default defineCase({
     const results = await invalidRequest(
       'CFG-020',
       'DescribeConfigs',
-      describeAll(client, asked, { version: Number(axis.version) }),
+      sendDescribeConfigs(client, asked, { version: Number(axis.version) }),
     );
     for (const [type, name, error] of resources) {
       const row = results.find((each) => each.resourceType === type && each.resourceName === name);

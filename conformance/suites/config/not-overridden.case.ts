@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 /** The source DYNAMIC_TOPIC_CONFIG. */
 const ofTheTopic = 1;
@@ -13,7 +13,7 @@ export default defineCase({
   async run({ client, expect, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic, { subjectDefaults: true });
-    const entries = [...(await described(client, TOPIC, topic)).values()];
+    const entries = [...(await describeConfigs(client, TOPIC, topic)).values()];
     if (entries.length === 0) untestable('DescribeConfigs lists no configuration of a topic');
     const overrides = entries
       .filter(({ configSource }) => configSource === ofTheTopic)
@@ -28,7 +28,7 @@ export default defineCase({
       subjectDefaults: true,
       optionalConfigs: { 'retention.ms': '123456789' },
     });
-    const own = (await described(client, TOPIC, other)).get('retention.ms');
+    const own = (await describeConfigs(client, TOPIC, other)).get('retention.ms');
     if (own?.value === '123456789')
       expect('CFG-017.2', own.configSource, 'source of a value that CreateTopics has set').equals(ofTheTopic);
   },

@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
+import {
+  BROKER,
+  changeConfigs,
+  DELETE,
+  describeConfigs,
+  SET,
+  untilConfig,
+} from '../../testkit/admin/configs.ts';
 
 const password = 'listener.name.other.ssl.key.password';
 const marker = 'plugin.marker';
@@ -17,15 +24,15 @@ export default defineCase({
   async run({ client, cluster, expect }) {
     // Without password.encoder.secret the broker cannot encrypt a password, so it must refuse to store one.
     const resource = String(cluster.nodes[0]);
-    const [errorCode] = await errorsOf(client, [[BROKER, resource, [[password, SET, 'open sesame']]]]);
+    const [errorCode] = await changeConfigs(client, [[BROKER, resource, [[password, SET, 'open sesame']]]]);
     expect('CFG-046', errorCode, `error code for ${password}`).isError('INVALID_CONFIG');
 
     // Once a later change is visible, the refused one would be too.
-    await errorsOf(client, [[BROKER, resource, [[marker, SET, 'x']]]]);
-    await until(client, [BROKER, resource, marker], (entry) => entry !== undefined);
-    const entries = await described(client, BROKER, resource);
+    await changeConfigs(client, [[BROKER, resource, [[marker, SET, 'x']]]]);
+    await untilConfig(client, [BROKER, resource, marker], (entry) => entry !== undefined);
+    const entries = await describeConfigs(client, BROKER, resource);
     const stored = [marker, password].filter((name) => entries.has(name));
     expect('CFG-046', stored, 'stored settings among a later one and the refused one').equals([marker]);
-    await errorsOf(client, [[BROKER, resource, stored.map((name) => [name, DELETE, null])]]);
+    await changeConfigs(client, [[BROKER, resource, stored.map((name) => [name, DELETE, null])]]);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, described, unusualFile } from '../../testkit/admin/configs.ts';
+import { BROKER, describeConfigs, unusualBrokerSettings } from '../../testkit/admin/configs.ts';
 
 const name = 'super.users';
 
@@ -9,10 +9,10 @@ export default defineCase({
   checks: ['CFG-031'],
   apis: { DescribeConfigs: 1 },
   needs: ['config'],
-  config: unusualFile,
+  config: unusualBrokerSettings,
 
   async run({ client, cluster, expect }) {
-    const entries = await described(client, BROKER, String(cluster.nodes[0]));
+    const entries = await describeConfigs(client, BROKER, String(cluster.nodes[0]));
     expect('CFG-031', entries.has(name), `${name} is listed`).equals(true);
   },
 });

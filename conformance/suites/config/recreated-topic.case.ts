@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { key, ofDeleted, recreateTopic, valueOfKey } from './recreation.ts';
+import { readRecreatedSetting, recreatedSetting, recreateTopic, valueInDeletedTopic } from './recreation.ts';
 
 export default defineCase({
   id: 'config/recreated-topic',
@@ -8,9 +8,9 @@ export default defineCase({
   apis: { DescribeConfigs: 1, CreateTopics: 0, DeleteTopics: 0 },
 
   async run(context) {
-    // Create a topic with retention.bytes (`key`), delete it, and create it again without settings. It must
-    // not have the old value (`ofDeleted`).
-    const value = await valueOfKey(context, await recreateTopic(context));
-    context.expect('CFG-053', value, `${key} of the new topic`).notEquals(ofDeleted);
+    // Create a topic with retention.bytes, delete it, and create it again without settings. It must
+    // not have the old value.
+    const value = await readRecreatedSetting(context, await recreateTopic(context));
+    context.expect('CFG-053', value, `${recreatedSetting} of the new topic`).notEquals(valueInDeletedTopic);
   },
 });

@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { type Change, changingApis, errorsOf, SET, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
+import {
+  type Change,
+  changeConfigs,
+  configChangeApis,
+  SET,
+  TOPIC,
+  topicConfigValues,
+} from '../../testkit/admin/configs.ts';
 
 const faults: Readonly<Record<string, readonly Change[]>> = {
   'no number': [['retention.ms', SET, 'soon']],
@@ -20,13 +27,13 @@ export default defineCase({
   why: 'Invalid topic settings have to be rejected when they are made, not when the log uses them.',
   checks: ['CFG-011'],
   apis: { DescribeConfigs: 1, AlterConfigs: 0, IncrementalAlterConfigs: 0 },
-  axes: { api: changingApis, fault: Object.keys(faults) },
+  axes: { api: configChangeApis, fault: Object.keys(faults) },
 
   async run({ client, expect, axis, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '7000' } });
     const changes = faults[String(axis.fault)] ?? [];
-    const known = await valuesOf(
+    const known = await topicConfigValues(
       client,
       topic,
       changes.map(([name]) => name),
@@ -36,15 +43,17 @@ export default defineCase({
     const [code] = await invalidRequest(
       'CFG-011',
       String(axis.api),
-      errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) }),
+      changeConfigs(client, [[TOPIC, topic, changes]], { api: String(axis.api) }),
     );
     expect('CFG-011', code, String(axis.fault)).isOneOfErrors(
       ['INVALID_CONFIG', 'INVALID_REQUEST'],
       'AMB-CFG-5',
     );
-    expect('CFG-011', await valuesOf(client, topic, ['retention.ms']), 'the earlier setting').equals({
-      'retention.ms': '7000',
-    });
+    expect('CFG-011', await topicConfigValues(client, topic, ['retention.ms']), 'the earlier setting').equals(
+      {
+        'retention.ms': '7000',
+      },
+    );
     await client.expectAlive();
   },
 });

@@ -1,6 +1,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
+import {
+  BROKER,
+  changeConfigs,
+  DELETE,
+  describeConfigs,
+  SET,
+  untilConfig,
+} from '../../testkit/admin/configs.ts';
 
 const secrets = ['ssl.key.password', 'ssl.keystore.password', 'sasl.jaas.config'];
 
@@ -15,7 +22,7 @@ export default defineCase({
 
   async run({ client, cluster, expect }) {
     const node = String(cluster.nodes[0]);
-    const entries = await described(client, BROKER, node, [...secrets, 'num.io.threads']);
+    const entries = await describeConfigs(client, BROKER, node, [...secrets, 'num.io.threads']);
     for (const name of secrets) {
       const row = entries.get(name);
       expect(
@@ -31,15 +38,15 @@ export default defineCase({
     ]);
     // The broker cannot know whether an unknown setting is a secret, so it hides that value too.
     const unknownSetting = 'plugin.token';
-    const set = await errorsOf(client, [[BROKER, node, [[unknownSetting, SET, 'open sesame']]]]);
+    const set = await changeConfigs(client, [[BROKER, node, [[unknownSetting, SET, 'open sesame']]]]);
     expect('CFG-021', set, 'error codes', 'error').equals([NONE]).orStop();
-    const row = await until(client, [BROKER, node, unknownSetting], (entry) => entry !== undefined);
+    const row = await untilConfig(client, [BROKER, node, unknownSetting], (entry) => entry !== undefined);
     const synonyms = (row?.synonyms ?? []) as readonly { value?: unknown }[];
     expect(
       'CFG-021',
       [row?.value, row?.isSensitive, synonyms.map((each) => each.value)],
       `value of ${unknownSetting}, whether it is sensitive, and its synonyms`,
     ).equals([null, true, [null]]);
-    await errorsOf(client, [[BROKER, node, [[unknownSetting, DELETE, null]]]]);
+    await changeConfigs(client, [[BROKER, node, [[unknownSetting, DELETE, null]]]]);
   },
 });

@@ -2,14 +2,14 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { sideIssue } from '../../driver/checks/meaning.ts';
 import {
+  changeConfigs,
   createWithSomeSetting,
   DELETE,
-  errorsOf,
   SET,
   TOPIC,
-  until,
-  untilValue,
-  valuesOf,
+  topicConfigValues,
+  untilConfig,
+  untilConfigValue,
 } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -25,27 +25,27 @@ export default defineCase({
     const version = Number(axis.version);
     const topic = topicName();
     const otherSetting = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
-    const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
+    const { 'cleanup.policy': policy } = await topicConfigValues(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
     expect
-      .undeclared('PIPE-011', await errorsOf(client, set, { version }), 'SET', 'error')
+      .undeclared('PIPE-011', await changeConfigs(client, set, { version }), 'SET', 'error')
       .equals([NONE])
       .orStop();
     expect(
       'CFG-007.1',
-      await untilValue(client, [TOPIC, topic, 'retention.ms'], '6000'),
+      await untilConfigValue(client, [TOPIC, topic, 'retention.ms'], '6000'),
       'retention.ms after SET',
     ).equals('6000');
 
     const fresh = topicName('fresh');
     await client.createTopic(fresh, { subjectDefaults: true });
-    const byDefault = (await valuesOf(client, fresh, ['retention.ms']))['retention.ms'];
+    const byDefault = (await topicConfigValues(client, fresh, ['retention.ms']))['retention.ms'];
     const remove = [[TOPIC, topic, [['retention.ms', DELETE, null] as const]] as const];
-    expect('CFG-007.1', await errorsOf(client, remove, { version }), 'DELETE', {
+    expect('CFG-007.1', await changeConfigs(client, remove, { version }), 'DELETE', {
       ...sideIssue,
       compares: 'error',
     }).equals([NONE]);
-    const entry = await until(
+    const entry = await untilConfig(
       client,
       [TOPIC, topic, 'retention.ms'],
       (row) => row?.configSource !== 1 && row?.value === byDefault,
@@ -58,11 +58,11 @@ export default defineCase({
 
     expect(
       'CFG-007.2',
-      await errorsOf(client, remove, { version }),
+      await changeConfigs(client, remove, { version }),
       'DELETE of a configuration that is not set',
       'error',
     ).equals([NONE]);
-    const others = await valuesOf(client, topic, [otherSetting, 'cleanup.policy']);
+    const others = await topicConfigValues(client, topic, [otherSetting, 'cleanup.policy']);
     expect('CFG-007.3', others, 'configurations that were not requested').equals({
       [otherSetting]: '7000',
       'cleanup.policy': policy,

@@ -3,17 +3,17 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import type { ConfigEntry } from '../../testkit/admin/configs.ts';
 import {
-  allBrokers,
   BROKER,
   type Change,
+  changeConfigs,
+  clusterDefaultResource,
   DELETE,
-  described,
-  errorsOf,
+  describeConfigs,
   requireSettings,
   SET,
   setBrokerConfigs,
   TOPIC,
-  until,
+  untilConfig,
 } from '../../testkit/admin/configs.ts';
 
 const name = 'max.message.bytes';
@@ -25,7 +25,7 @@ const synonymsOf = (entry: ConfigEntry | undefined): unknown[][] =>
 
 /** The settings of all brokers. The controller may have made min.insync.replicas. */
 const defaultsOfAll = async (client: Client): Promise<unknown[][]> =>
-  [...(await described(client, BROKER, '')).values()]
+  [...(await describeConfigs(client, BROKER, '')).values()]
     .map((row) => [row.name, row.value, row.configSource])
     .filter(([setting]) => setting !== 'min.insync.replicas');
 
@@ -47,7 +47,7 @@ export default defineCase({
     const [topic, other] = [topicName('topic'), topicName('other')];
     await client.createTopic(topic, { subjectDefaults: true });
     const node = String(await client.leaderOf(topic));
-    const atFirst = await until(client, [TOPIC, topic, name], () => true);
+    const atFirst = await untilConfig(client, [TOPIC, topic, name], () => true);
     const fromFile = config[broker];
     const firstValue = fromFile ?? String(atFirst?.value);
     const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
@@ -56,7 +56,7 @@ export default defineCase({
     if (hasDefault && fromFile === undefined) untestable(`the cluster has a default for ${broker} already`);
     expect('CFG-022.2', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
-      const codes = await errorsOf(client, [[type, resource, [line]]], {
+      const codes = await changeConfigs(client, [[type, resource, [line]]], {
         node: resource === node ? Number(node) : undefined,
       });
       expect('CFG-017.1', codes, `error codes of ${line.join(' ')}`, 'error')
@@ -68,7 +68,7 @@ export default defineCase({
       value: string,
       source: number,
     ): Promise<ConfigEntry | undefined> => {
-      const entry = await until(client, [TOPIC, where, name], (row) => row?.value === value);
+      const entry = await untilConfig(client, [TOPIC, where, name], (row) => row?.value === value);
       expect('CFG-017', [entry?.value, entry?.configSource], `value and source of ${name}`).equals([
         value,
         source,
@@ -80,10 +80,10 @@ export default defineCase({
     };
 
     await inForce(topic, firstValue, firstSource);
-    await setBrokerConfigs(client, allBrokers, { [broker]: '800000' });
+    await setBrokerConfigs(client, clusterDefaultResource, { [broker]: '800000' });
     await inForce(topic, '800000', 3);
     await client.createTopic(other, { subjectDefaults: true });
-    const elsewhere = await until(client, [TOPIC, other, name], (row) => row?.value === '800000');
+    const elsewhere = await untilConfig(client, [TOPIC, other, name], (row) => row?.value === '800000');
     expect('CFG-022.1', elsewhere?.value, 'a topic that was created afterwards').equals('800000');
     const added = (await defaultsOfAll(client)).filter(
       ([setting]) => !others.some(([old]) => old === setting),
@@ -108,7 +108,7 @@ export default defineCase({
       [broker, '800000', 3],
       ...below,
     ]);
-    const bare = await described(client, TOPIC, topic, [name]);
+    const bare = await describeConfigs(client, TOPIC, topic, [name]);
     expect('CFG-052', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
 
     await change(TOPIC, topic, [name, DELETE, null]);

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import { BROKER, changeConfigs, describeConfigs, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 
 const name = 'log.cleaner.dedupe.buffer.size';
 /** Enough for one cleaner thread and not for four. */
@@ -20,14 +20,14 @@ export default defineCase({
     // it is too small. The broker must start, and use the size from server.properties.
     const [node] = cluster.nodes;
     for (const resource of ['', String(node)]) {
-      const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);
+      const codes = await changeConfigs(client, [[BROKER, resource, [[name, SET, stored]]]]);
       expect('CFG-032', codes, `error codes for broker "${resource}"`, 'error').equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-017', [BROKER, String(node), name], stored);
     await cluster.stop(node!, 'clean');
     await cluster.start(node!, { 'log.cleaner.threads': '4', [name]: fromFile });
     await client.createTopic(topicName());
-    const entry = (await described(client, BROKER, String(node), [name])).get(name);
+    const entry = (await describeConfigs(client, BROKER, String(node), [name])).get(name);
     expect('CFG-032', entry?.value, name).equals(fromFile);
   },
 });

@@ -1,17 +1,17 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
-  allBrokers,
   BROKER,
   type Change,
+  changeConfigs,
+  clusterDefaultResource,
   createWithSomeSetting,
-  described,
-  errorsOf,
+  describeConfigs,
   SET,
   setTopicConfigs,
   TOPIC,
-  until,
-  untilValue,
+  untilConfig,
+  untilConfigValue,
 } from '../../testkit/admin/configs.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -34,16 +34,16 @@ export default defineCase({
     await setTopicConfigs({ client, untestable }, topic, { [setting]: '8000' });
     // The requirement is about changes that have succeeded, and a subject may refuse those of brokers.
     const accepts = async (broker: string, line: Change): Promise<boolean> =>
-      (await errorsOf(client, [[BROKER, broker, [line]]]))[0] === NONE;
+      (await changeConfigs(client, [[BROKER, broker, [line]]]))[0] === NONE;
     const hasOwnValue = await accepts(String(node), [backoff, SET, '12345']);
     const hasDefault =
-      (await accepts(allBrokers, ['log.retention.ms', SET, '7654321'])) &&
-      (await untilValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
+      (await accepts(clusterDefaultResource, ['log.retention.ms', SET, '7654321'])) &&
+      (await untilConfigValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
 
     await cluster.restart(node, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
     if (hasDefault) {
-      const retention = await until(
+      const retention = await untilConfig(
         client,
         [TOPIC, topic, 'retention.ms'],
         (row) => row?.value === '7654321',
@@ -51,10 +51,10 @@ export default defineCase({
       const shown = [retention?.value, retention?.configSource];
       expect('CFG-015', shown, 'default of all brokers').equals(['7654321', 3]);
     }
-    const own = await described(client, TOPIC, topic, [setting]);
+    const own = await describeConfigs(client, TOPIC, topic, [setting]);
     expect('CFG-015', own.get(setting)?.value, 'the setting of the topic').equals('8000');
     if (!hasOwnValue) return;
-    const broker = (await described(client, BROKER, String(node), [backoff])).get(backoff);
+    const broker = (await describeConfigs(client, BROKER, String(node), [backoff])).get(backoff);
     expect('CFG-015', [broker?.value, broker?.configSource], 'the setting of the broker').equals([
       '12345',
       2,

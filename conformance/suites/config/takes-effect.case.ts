@@ -2,12 +2,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   type Change,
+  changeConfigs,
   DELETE,
-  errorsOf,
   requireSettings,
   SET,
   TOPIC,
-  until,
+  untilConfig,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -48,12 +48,17 @@ export default defineCase({
     };
     const changeTo = async (change: Change, wanted: string): Promise<void> => {
       expect
-        .undeclared('PIPE-011', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes', 'error')
+        .undeclared(
+          'PIPE-011',
+          await changeConfigs(client, [[TOPIC, topic, [change]]]),
+          'error codes',
+          'error',
+        )
         .equals([NONE])
         .orStop();
       await waitForConfig(client, 'CFG-007', [TOPIC, topic, change[0]], wanted);
     };
-    const before = (await until(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;
+    const before = (await untilConfig(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;
     await produce('before the change', 'NONE');
     await changeTo(['max.message.bytes', SET, String(bytes.length - 1)], String(bytes.length - 1));
     await produce('with max.message.bytes below the batch', 'MESSAGE_TOO_LARGE');

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { allBrokers, BROKER, setBrokerConfigs } from '../../testkit/admin/configs.ts';
+import { BROKER, clusterDefaultResource, setBrokerConfigs } from '../../testkit/admin/configs.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -40,7 +40,7 @@ export default defineCase({
     for (const count of [4, 2]) {
       await setBrokerConfigs(
         client,
-        allBrokers,
+        clusterDefaultResource,
         Object.fromEntries(names.map((each) => [each, String(count)])),
       );
       for (const node of brokers.running) {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { TOPIC } from '../../testkit/admin/configs.ts';
-import { between, expectLimits, type Trial, trialsOf } from './limits.ts';
+import { expectLimits, type Trial, trialsAtLimits, trialsOf } from './limits.ts';
 
 const [largestInt, largestLong] = [2 ** 31 - 1, 2n ** 63n - 1n];
 
@@ -15,16 +15,16 @@ const throttled = (role: string): Trial[] =>
   );
 
 /**
- * Changes with validate_only. `between` tries both limits and the numbers just outside them, and `long` does
- * so up to the largest int64. `trialsOf` takes the valid values, and then the invalid ones.
+ * Changes with validate_only. `trialsAtLimits` tries both limits and the numbers just outside them, and
+ * `long` does so up to the largest int64. `trialsOf` takes the valid values, and then the invalid ones.
  */
 const trials: readonly Trial[] = [
-  ...between('max.message.bytes', 0, largestInt),
-  ...between('index.interval.bytes', 0, largestInt),
-  ...between('segment.index.bytes', 4, largestInt),
-  ...between('min.insync.replicas', 1, largestInt),
-  ...between('compression.lz4.level', 1, 17),
-  ...between('compression.zstd.level', -131_072, 22),
+  ...trialsAtLimits('max.message.bytes', 0, largestInt),
+  ...trialsAtLimits('index.interval.bytes', 0, largestInt),
+  ...trialsAtLimits('segment.index.bytes', 4, largestInt),
+  ...trialsAtLimits('min.insync.replicas', 1, largestInt),
+  ...trialsAtLimits('compression.lz4.level', 1, 17),
+  ...trialsAtLimits('compression.zstd.level', -131_072, 22),
   ...trialsOf('compression.gzip.level', [-1, 1, 9], [-2, 0, 10]),
   ...long('retention.ms', -1n),
   ...long('retention.bytes', -largestLong - 1n),

@@ -1,14 +1,20 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { change, changingApis, requireSettings, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import {
+  configChangeApis,
+  requireSettings,
+  SET,
+  sendConfigChanges,
+  TOPIC,
+} from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/topics-that-are-not-there',
   why: 'A setting for an unknown topic would apply to a topic created later with that name.',
   checks: ['CFG-004', 'CFG-050'],
   apis: { AlterConfigs: 0, IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
-  axes: { api: changingApis },
+  axes: { api: configChangeApis },
   minEvidence: { refused: 3 },
 
   async run({ client, expect, evidence, axis, topicName }) {
@@ -24,7 +30,7 @@ export default defineCase({
       (name) => [TOPIC, name, [['retention.ms', SET, '7000']]] as const,
     );
     const api = String(axis.api);
-    for (const row of await invalidRequest('CFG-004', api, change(client, resources, { api }))) {
+    for (const row of await invalidRequest('CFG-004', api, sendConfigChanges(client, resources, { api }))) {
       const name = String(row.resourceName);
       const what = name === invalid ? 'a topic with an invalid name' : `topic "${name}"`;
       if (expect('CFG-004', row.errorCode, what, 'error').notEquals(NONE).passed)
@@ -32,7 +38,9 @@ export default defineCase({
       evidence('refused');
     }
     await client.createTopic(none);
-    const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], { api });
+    const results = await sendConfigChanges(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], {
+      api,
+    });
     expect.undeclared('PIPE-011', results[0]?.errorCode, 'once the topic exists').isError('NONE').orStop();
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { errorsOf, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
+import { changeConfigs, TOPIC, topicConfigValues } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/unknown-operation',
@@ -16,14 +16,14 @@ export default defineCase({
     const [code] = await invalidRequest(
       'CFG-027',
       'IncrementalAlterConfigs',
-      errorsOf(client, change, { version: Number(axis.version) }),
+      changeConfigs(client, change, { version: Number(axis.version) }),
     );
     expect('CFG-027', code, 'error code').isOneOfErrors(
       ['UNKNOWN_SERVER_ERROR', 'INVALID_REQUEST'],
       'AMB-CFG-2',
     );
     await client.sleep(100);
-    expect('CFG-027', await valuesOf(client, topic, ['retention.ms']), 'retention.ms').equals({
+    expect('CFG-027', await topicConfigValues(client, topic, ['retention.ms']), 'retention.ms').equals({
       'retention.ms': '5000',
     });
     await client.expectAlive();

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { TOPIC, until, unusualFile } from '../../testkit/admin/configs.ts';
+import { TOPIC, untilConfig, unusualBrokerSettings } from '../../testkit/admin/configs.ts';
 
 const name = 'retention.ms';
 
@@ -9,7 +9,7 @@ export default defineCase({
   checks: ['CFG-028'],
   apis: { CreateTopics: 0, DescribeConfigs: 1 },
   needs: ['config'],
-  config: unusualFile,
+  config: unusualBrokerSettings,
 
   async run({ client, expect, topicName }) {
     const topic = topicName();
@@ -18,7 +18,7 @@ export default defineCase({
     const answer = await client.call('CreateTopics', version, { topics: [wanted], timeoutMs });
     const [made] = answer.topics as readonly { readonly errorCode: number }[];
     expect('CFG-028', made?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
-    const entry = await until(client, [TOPIC, topic, name], (row) => row !== undefined);
+    const entry = await untilConfig(client, [TOPIC, topic, name], (row) => row !== undefined);
     expect('CFG-028', entry?.value, name).equals('-1');
   },
 });

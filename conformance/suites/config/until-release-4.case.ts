@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 const unlimited = '9223372036854775807';
 
@@ -13,7 +13,7 @@ export default defineCase({
   async run({ client, expect, topicName }) {
     const topic = topicName();
     await client.createTopic(topic, { subjectDefaults: true });
-    const entries = await described(client, TOPIC, topic);
+    const entries = await describeConfigs(client, TOPIC, topic);
     for (const name of [
       'message.downconversion.enable',
       'message.format.version',

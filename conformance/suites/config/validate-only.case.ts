@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
-  change,
-  changingApis,
+  configChangeApis,
   createWithSomeSetting,
   SET,
+  sendConfigChanges,
   TOPIC,
-  valuesOf,
+  topicConfigValues,
 } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
   why: 'Deployment tools use validate_only as a dry run.',
   checks: ['CFG-010'],
   apis: { DescribeConfigs: 1, AlterConfigs: 0, IncrementalAlterConfigs: 0 },
-  axes: { api: changingApis },
+  axes: { api: configChangeApis },
   minEvidence: { dryRuns: 3 },
 
   async run({ client, expect, evidence, axis, topicName }) {
@@ -29,13 +29,17 @@ export default defineCase({
     ] as const;
     const api = String(axis.api);
     const codes = async (validateOnly: boolean): Promise<Readonly<Record<string, unknown>>> => {
-      const results = await change(client, changes, { api, validateOnly });
+      const results = await sendConfigChanges(client, changes, { api, validateOnly });
       return Object.fromEntries(results.map((row) => [row.resourceName, row.errorCode]));
     };
     const dryRun = await codes(true);
     expect('CFG-010', dryRun[sound], 'a valid change').isError('NONE');
     await client.sleep(200);
-    expect('CFG-010', await valuesOf(client, sound, ['retention.ms', otherSetting]), 'settings').equals({
+    expect(
+      'CFG-010',
+      await topicConfigValues(client, sound, ['retention.ms', otherSetting]),
+      'settings',
+    ).equals({
       'retention.ms': '5000',
       [otherSetting]: '7000',
     });

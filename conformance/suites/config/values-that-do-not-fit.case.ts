@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, type Change, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { BROKER, type Change, changeConfigs, describeConfigs, SET } from '../../testkit/admin/configs.ts';
 
 const changes: readonly Change[] = [
   ['log.cleaner.dedupe.buffer.size', SET, '1048576'],
@@ -23,9 +23,9 @@ export default defineCase({
     await eachExample(changes, async (change) => {
       const [name] = change;
       const value = async (): Promise<unknown> =>
-        (await described(client, BROKER, node, [name])).get(name)?.value;
+        (await describeConfigs(client, BROKER, node, [name])).get(name)?.value;
       const before = await value();
-      const [code] = await errorsOf(client, [[BROKER, resource, [change]]]);
+      const [code] = await changeConfigs(client, [[BROKER, resource, [change]]]);
       expect('CFG-029', code, change.join(' ')).isError('INVALID_REQUEST');
       expect('CFG-029', await value(), `${name} afterwards`).equals(before);
       evidence('refused');

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { describeAll, TOPIC } from '../../testkit/admin/configs.ts';
+import { sendDescribeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
     const configsIn = (result: Tree | undefined): readonly Tree[] =>
       (result?.configs ?? []) as readonly Tree[];
 
-    const [all] = await describeAll(client, [[TOPIC, topic, null]], { version });
+    const [all] = await sendDescribeConfigs(client, [[TOPIC, topic, null]], { version });
     expect('CFG-016.2', [all?.errorCode, all?.resourceType, all?.resourceName], 'error code, type and name', [
       'error',
     ]).equals([NONE, TOPIC, topic]);
@@ -43,7 +43,7 @@ export default defineCase({
       const listed = configsIn(all).find((row) => row.name !== 'retention.ms' && row.value !== null);
       const wanted = { 'retention.ms': '5000', ...(listed && { [String(listed.name)]: listed.value }) };
       const asked = [...Object.keys(wanted), 'no.such.config'];
-      const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
+      const [some] = await sendDescribeConfigs(client, [[TOPIC, topic, asked]], { version });
       const values = Object.fromEntries(configsIn(some).map((row) => [row.name, row.value]));
       expect('CFG-016.1', values, 'the requested values').equals(wanted);
       expect('CFG-016.2', [some?.resourceType, some?.resourceName], 'type and name with a list', [
@@ -55,7 +55,7 @@ export default defineCase({
     };
     const describeWithDocumentation = async (): Promise<void> => {
       if (version < 3) return;
-      const [documented] = await describeAll(client, [[TOPIC, topic, null]], {
+      const [documented] = await sendDescribeConfigs(client, [[TOPIC, topic, null]], {
         version,
         includeDocumentation: true,
       });

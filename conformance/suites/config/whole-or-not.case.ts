@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { change, changingApis, SET, TOPIC, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
+import {
+  configChangeApis,
+  SET,
+  sendConfigChanges,
+  TOPIC,
+  topicConfigValues,
+  untilConfigValue,
+} from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/whole-or-not',
@@ -7,7 +14,7 @@ export default defineCase({
     others.`,
   checks: ['CFG-003', 'CFG-013'],
   apis: { DescribeConfigs: 1, AlterConfigs: 0, IncrementalAlterConfigs: 0 },
-  axes: { api: changingApis },
+  axes: { api: configChangeApis },
   minEvidence: { resources: 3 },
 
   async run({ client, expect, evidence, axis, topicName, untestable }) {
@@ -16,7 +23,7 @@ export default defineCase({
     const [bad, good, none] = [topicName('bad'), topicName('good'), topicName('none')];
     await client.createTopic(bad, { configs: { 'retention.ms': '5000' } });
     await client.createTopic(good);
-    const results = await change(
+    const results = await sendConfigChanges(
       client,
       [
         [TOPIC, bad, [['retention.ms', SET, '6000'] as const, ['segment.ms', SET, 'soon'] as const]],
@@ -39,9 +46,9 @@ export default defineCase({
     expect('CFG-013', byName.get(none)?.[2], 'the topic that does not exist').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
-    const now = await untilValue(client, [TOPIC, good, 'retention.ms'], '8000');
+    const now = await untilConfigValue(client, [TOPIC, good, 'retention.ms'], '8000');
     expect('CFG-013', now, 'retention.ms of the valid change').equals('8000');
-    const kept = await valuesOf(client, bad, ['retention.ms', 'segment.ms']);
+    const kept = await topicConfigValues(client, bad, ['retention.ms', 'segment.ms']);
     if (kept['segment.ms'] === undefined && byName.get(bad)?.[2] === 0)
       untestable('the broker ignores segment.ms');
     if (kept['segment.ms'] === 'soon') untestable('the broker accepts a non-numeric value (CFG-011)');

@@ -3,8 +3,8 @@ import type { Client } from '../../driver/client/client.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -34,13 +34,13 @@ export default defineCase({
     ListGroups: 5,
     DeleteGroups: 0,
   },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Two members share three partitions. ConsumerGroupDescribe shows their epochs, subscriptions and
     // partitions. It does not find a classic group, and ListGroups tells the two types apart.
     const { client, expect } = context;
-    const [topic, a, b] = await openOnTopic(context, 2, 3);
+    const [topic, a, b] = await openConsumersOnTopic(context, 2, 3);
     await untilAssigned(context, [a!, b!], 3);
     // A coordinator may raise the epoch of the group at any time, for example for the topic of another test.
     const { errorCode, groupState, members } = await client.eventually(

@@ -3,10 +3,10 @@ import { fetchStableOffset, storeOffsets } from '../../testkit/groups/committed-
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
   openConsumers,
-  openOnTopic,
-  settle,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
@@ -18,7 +18,7 @@ export default defineCase({
   why: 'The restart of one broker must not force all consumers to rejoin.',
   checks: ['CGP-014', 'CGP-017', 'CGP-039', 'CGP-007'],
   apis: { ...consumerApis, OffsetCommit: 2, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
   needs: ['restart', 'kill'],
   destructive: true,
 
@@ -27,7 +27,7 @@ export default defineCase({
     // a kill of the coordinator, the stable group has its epochs, partitions and offset, the deleted one
     // stays deleted, and the member that never confirms is removed.
     const { client, cluster, expect } = context;
-    const [topic, ...members] = await openOnTopic(context, 2, 3);
+    const [topic, ...members] = await openConsumersOnTopic(context, 2, 3);
     const { groupId } = members[0]!;
     await storeOffsets(client, groupId, [{ topic, offset: 7n }]);
     await untilAssigned(context, members, 3);
@@ -48,7 +48,7 @@ export default defineCase({
     const codes: unknown[] = [];
     for (const member of members) codes.push((await member.beat()).errorCode);
     expect('CGP-014', codes, 'error codes of the first heartbeats', 'error').equals([0, 0]);
-    await settle(context, members, 3);
+    await heartbeatUntilStable(context, members, 3);
     const after = members.map((member) => [member.epoch, member.has()]);
     expect('CGP-014', after, 'epochs and partitions after the restart', 'cluster-state').equals(before);
     expect(

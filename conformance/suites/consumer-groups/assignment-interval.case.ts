@@ -1,10 +1,10 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET } from '../../testkit/admin/configs.ts';
 import {
-  beatUntil,
   type Consumer,
   consumerApis,
+  heartbeatUntil,
   openConsumers,
   untilOwned,
 } from '../../testkit/groups/consumer-member.ts';
@@ -32,7 +32,7 @@ export default defineCase({
     const [member] = (await openConsumers(context, 1, { named, topics: [kept, dropped] })) as [Consumer];
     // The heartbeat interval shows when the coordinator has the settings.
     const configure = async (assignmentMs: number, heartbeatMs: number): Promise<void> => {
-      const [code] = await errorsOf(
+      const [code] = await changeConfigs(
         client,
         [
           [
@@ -72,7 +72,7 @@ export default defineCase({
 
     await configure(0, 8_000);
     const wanted = [`${kept}-0`, `${added}-0`].sort();
-    expect('CGP-051', await beatUntil(context, member, wanted), 'partitions without an interval').equals(
+    expect('CGP-051', await heartbeatUntil(context, member, wanted), 'partitions without an interval').equals(
       wanted,
     );
   },

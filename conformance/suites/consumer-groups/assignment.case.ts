@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
-  settle,
-  sharedBy,
+  sharedPartitions,
 } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
   why: 'Consumers share the partitions of their topics, and no two of them process the same records.',
   checks: ['CGP-001', 'CGP-002', 'CGP-003'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
   minEvidence: { heartbeats: 6 },
 
   async run(context) {
@@ -22,14 +22,14 @@ export default defineCase({
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 5 });
-    const all = partitionsOf(topic, 5);
+    const all = namesOfPartitions(topic, 5);
     const [a, b, c] = await openConsumers(context, 3, { topics: [topic] });
     const first = await a!.beat();
     expect('CGP-001.1', first.errorCode, 'error code of the first heartbeat').isError('NONE').orStop();
     expect('CGP-001.1', first.memberId, 'member id').equals(a!.id);
     expect('CGP-001.1', first.memberEpoch, 'member epoch', 'cluster-state').atLeast(1);
     expect('CGP-001.1', first.heartbeatIntervalMs, 'heartbeat interval').atLeast(1);
-    await settle(context, [a!], 5);
+    await heartbeatUntilStable(context, [a!], 5);
     expect('CGP-001.2', a!.has(), 'partitions of the only member').equals(all);
 
     a!.hangs = true;
@@ -43,8 +43,8 @@ export default defineCase({
     }
     a!.hangs = false;
     const members = [a!, b!, c!];
-    const settled = await settle(context, members, 5, () => {
-      expect('CGP-002', sharedBy(members), 'partitions with two members').equals([]);
+    const settled = await heartbeatUntilStable(context, members, 5, () => {
+      expect('CGP-002', sharedPartitions(members), 'partitions with two members').equals([]);
     });
     expect(
       'CGP-003',

@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openConsumers, settle } from '../../testkit/groups/consumer-member.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  openConsumers,
+} from '../../testkit/groups/consumer-member.ts';
 
 const numbersOf = (partitions: readonly string[], topic: string): number[] =>
   partitions
@@ -15,7 +20,7 @@ export default defineCase({
   why: 'No consumer is idle while another one cannot keep up.',
   checks: ['CGP-015'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
   axes: { assignor: ['default', 'uniform', 'range'] },
 
   async run(context) {
@@ -24,7 +29,7 @@ export default defineCase({
     for (const topic of topics) await client.createTopic(topic, { partitions: 5 });
     const assignor = axis.assignor === 'default' ? {} : { assignor: String(axis.assignor) };
     const members = await openConsumers(context, 3, { topics, ...assignor });
-    await settle(context, members, 10);
+    await heartbeatUntilStable(context, members, 10);
     if (axis.assignor !== 'range') {
       const sizes = members.map((member) => member.has().length).sort();
       expect('CGP-015', sizes, 'numbers of partitions').equals([3, 3, 4]);

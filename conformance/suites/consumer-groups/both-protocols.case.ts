@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   Consumer,
   consumerApis,
-  consumersSince,
-  memberId,
-  partitionsOf,
+  consumerProtocolRelease,
+  namesOfPartitions,
+  newMemberId,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { assigned } from './classic-bytes.ts';
+import { decodeAssignment } from './classic-bytes.ts';
 
 /**
  * Sends heartbeats of all members, and rejoins the classic one whenever it is told to. Returns its partitions
@@ -29,7 +29,7 @@ async function follow(
       calm = 0;
       await member.join(); // After an error the loop tries again.
       const synced: Tree = await member.sync();
-      if (synced.errorCode === 0) has = assigned(synced.assignment as Uint8Array);
+      if (synced.errorCode === 0) has = decodeAssignment(synced.assignment as Uint8Array);
     }
     await sleep();
   }
@@ -41,7 +41,7 @@ export default defineCase({
   why: 'An application changes to the consumer protocol with a rolling restart.',
   checks: ['CGP-016'],
   apis: { ...groupApis, ...consumerApis, DescribeGroups: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member with the consumer protocol joins a classic group, and the two members share four partitions.
@@ -50,7 +50,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const group = await findGroup(context);
-    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription(topic) }];
     const classic = await group.member({ protocols });
     await classic.mustJoin();
     // The bytes are an assignment of version 0 without partitions or user data.
@@ -58,7 +58,7 @@ export default defineCase({
 
     const names = new Map([[await client.topicId(topic), topic]]);
     const { connection } = await group.member();
-    const fresh = new Consumer(client, connection, group.id, names, memberId(context, 0), {
+    const fresh = new Consumer(client, connection, group.id, names, newMemberId(context, 0), {
       topics: [topic],
     });
     const first = await fresh.beat();
@@ -66,7 +66,7 @@ export default defineCase({
     const sleep = async (): Promise<void> => await client.sleep(250);
     const shared = await follow(classic, [fresh], sleep);
     const both = [...shared, ...fresh.has()].sort();
-    expect('CGP-016', both, 'partitions of both members').equals(partitionsOf(topic, 4));
+    expect('CGP-016', both, 'partitions of both members').equals(namesOfPartitions(topic, 4));
     expect('CGP-016', shared.length, 'partitions of the member with the classic protocol').equals(2);
 
     expect('CGP-016', await fresh.leave(), 'error code when the other member leaves').isError('NONE');

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
@@ -15,7 +15,7 @@ export default defineCase({
   why: 'An operator restricts the assignors and the changes of the protocol.',
   checks: ['CGP-049', 'CGP-050'],
   apis: { ...groupApis, ...consumerApis, DescribeGroups: 0, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
   needs: ['config'],
   config: { 'group.consumer.migration.policy': 'downgrade', 'group.consumer.assignors': 'range' },
 
@@ -24,7 +24,7 @@ export default defineCase({
     // classic member can join a consumer group, but once that has become classic, the other member cannot
     // return.
     const { client, expect } = context;
-    const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
+    const [topic, modern] = (await openConsumersOnTopic(context, 1, 2)) as [string, Consumer];
     expect(
       'CGP-050',
       (await modern.beat({ serverAssignor: 'uniform' })).errorCode,
@@ -40,7 +40,9 @@ export default defineCase({
     ).equals('range');
 
     const group = await findGroup(context);
-    const classic = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    const classic = await group.member({
+      protocols: [{ name: 'range', metadata: encodeSubscription(topic) }],
+    });
     expect('CGP-049', (await classic.join()).errorCode, 'JoinGroup in a consumer group')
       .isError('NONE')
       .orStop();

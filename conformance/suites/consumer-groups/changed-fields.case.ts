@@ -3,8 +3,8 @@ import { asList } from '../../driver/client/destinations.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
@@ -13,13 +13,13 @@ export default defineCase({
   why: 'A client sends a field only when it has changed.',
   checks: ['CGP-044'],
   apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Three members change their rack or assignor; null keeps the last value. Each row has the sender, its
     // change, and then the rack of member `a` and the assignor of the group, which most members prefer.
     const { client, expect } = context;
-    const [, a, b, c] = (await openOnTopic(context, 3, 1)) as [string, Consumer, Consumer, Consumer];
+    const [, a, b, c] = (await openConsumersOnTopic(context, 3, 1)) as [string, Consumer, Consumer, Consumer];
     for (const member of [a, b, c]) await member.beat();
     for (const [what, member, changes, rack, assignor] of [
       ['a rack', a, { rackId: 'east' }, 'east', 'uniform'],

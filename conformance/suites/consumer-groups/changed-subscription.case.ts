@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import {
-  beatUntil,
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntil,
   openConsumers,
   untilOwned,
 } from '../../testkit/groups/consumer-member.ts';
@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A consumer changes its subscription without leaving the group.',
   checks: ['CGP-038'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member changes either its topic names or its regular expression, and sends null for the other. It
@@ -60,7 +60,7 @@ export default defineCase({
       expression: '',
       group: 'second',
     });
-    const owned = await beatUntil(context, joining!, [`${one}-0`]);
+    const owned = await heartbeatUntil(context, joining!, [`${one}-0`]);
     expect('CGP-038.2', owned, 'partitions after a join with an empty expression').equals([`${one}-0`]);
   },
 });

@@ -1,9 +1,9 @@
 /** Subscriptions and assignments of one topic, as consumers with the classic protocol write them. */
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 
 const int16 = (value: number): number[] => [(value >> 8) & 0xff, value & 0xff];
 const int32 = (value: number): number[] => [...int16(value >> 16), ...int16(value)];
-const string = (value: string): number[] => [...int16(bytes(value).length), ...bytes(value)];
+const string = (value: string): number[] => [...int16(encodeText(value).length), ...encodeText(value)];
 const absent = int32(-1);
 
 const listOf = (topic: string, partitions: readonly number[]): number[] => [
@@ -26,7 +26,7 @@ export const subscriptionWith = (topic: string, owned: readonly number[], rack: 
   ]);
 
 /** Version 0. */
-export const assignmentOf = (
+export const encodeAssignment = (
   topic: string,
   partitions: readonly number[],
   userData?: Uint8Array,
@@ -40,7 +40,7 @@ export const assignmentOf = (
 /**
  * Partitions in the assignment of a member with the classic protocol: version, topics with their partitions.
  */
-export function assigned(bytes: Uint8Array): string[] {
+export function decodeAssignment(bytes: Uint8Array): string[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const names: string[] = [];
   let at = 2 + 4;

@@ -2,14 +2,14 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
@@ -28,10 +28,10 @@ interface MixedGroup {
 /** Prepares a stable group with one member of each protocol. */
 async function mixedGroup(context: CaseContext): Promise<MixedGroup> {
   const { client, expect } = context;
-  const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
+  const [topic, modern] = (await openConsumersOnTopic(context, 1, 2)) as [string, Consumer];
   await untilAssigned(context, [modern], 2);
   const group = await findGroup(context);
-  const options = { instanceId: 'old', protocols: [{ name: 'range', metadata: subscription(topic) }] };
+  const options = { instanceId: 'old', protocols: [{ name: 'range', metadata: encodeSubscription(topic) }] };
   const old = await group.member(options);
   const follow = async (member: Member): Promise<unknown> => {
     await modern.beat();
@@ -65,7 +65,7 @@ async function refusalsIn(
   await client.createTopic(unassigned);
   const dynamic = { groupInstanceId: null };
   const inconsistent = 'INCONSISTENT_GROUP_PROTOCOL';
-  const otherProtocol = [{ name: 'other', metadata: subscription(topic) }];
+  const otherProtocol = [{ name: 'other', metadata: encodeSubscription(topic) }];
   return [
     refusal(
       'OffsetCommit with an older generation for a partition of no member',
@@ -159,7 +159,7 @@ export default defineCase({
     LeaveGroup: 3,
     ConsumerGroupDescribe: 0,
   },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A group has one member of each protocol. Invalid requests of the classic protocol get the errors of a
@@ -181,7 +181,9 @@ export default defineCase({
     ).equals([0, old.generation]);
     expect('CGP-027', await old.heartbeat(), 'Heartbeat of its former process').isError('FENCED_INSTANCE_ID');
     expect('CGP-027', await again.leave(), 'error code of LeaveGroup').isError('NONE');
-    await settle(context, [modern], 2);
-    expect('CGP-027', modern.has(), 'partitions of the other member after it').equals(partitionsOf(topic, 2));
+    await heartbeatUntilStable(context, [modern], 2);
+    expect('CGP-027', modern.has(), 'partitions of the other member after it').equals(
+      namesOfPartitions(topic, 2),
+    );
   },
 });

@@ -1,17 +1,17 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { commit } from '../../testkit/groups/committed-offsets.ts';
+import { commitOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
-  beatUntil,
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
+  consumerProtocolRelease,
+  heartbeatUntil,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilOwned,
 } from '../../testkit/groups/consumer-member.ts';
-import { assigned, assignmentOf, subscriptionWith } from './classic-bytes.ts';
+import { decodeAssignment, encodeAssignment, subscriptionWith } from './classic-bytes.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({
@@ -27,14 +27,14 @@ export default defineCase({
     OffsetCommit: 8,
     ConsumerGroupDescribe: 0,
   },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A cooperative classic member owns four partitions when a member with the consumer protocol joins. It is
     // told to keep two. The newcomer gets the others only after it has joined again without them.
     const { client, expect } = context;
-    const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
-    const all = partitionsOf(topic, 4);
+    const [topic, modern] = (await openConsumersOnTopic(context, 1, 4)) as [string, Consumer];
+    const all = namesOfPartitions(topic, 4);
     // Shows that the coordinator knows the topic.
     await untilOwned(context, modern, all);
     await modern.mustLeave();
@@ -53,11 +53,11 @@ export default defineCase({
       await old.mustJoin();
       const { errorCode, assignment } = await old.sync();
       expect('CGP-045', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
-      return assigned(assignment as Uint8Array);
+      return decodeAssignment(assignment as Uint8Array);
     };
     own([]);
     await group.gather([old]);
-    await old.mustSync({ [old.id]: assignmentOf(topic, [0, 1, 2, 3]) });
+    await old.mustSync({ [old.id]: encodeAssignment(topic, [0, 1, 2, 3]) });
     const { generation } = old;
 
     expect('CGP-045', (await modern.beat()).errorCode, 'join with the consumer protocol')
@@ -85,7 +85,7 @@ export default defineCase({
     expect('CGP-045', modern.has(), 'partitions of the other member meanwhile').equals([]);
     const version8 = async (epoch: number): Promise<unknown> => {
       const name = { memberId: old.id, generationIdOrMemberEpoch: epoch };
-      return (await commit(client, group.id, [{ topic, offset: 1n }], 8, name))[0];
+      return (await commitOffsets(client, group.id, [{ topic, offset: 1n }], 8, name))[0];
     };
     expect('CGP-045', await version8(generation), 'OffsetCommit meanwhile').equals(0);
     expect('CGP-045', await version8(generation + 1), 'OffsetCommit with a later generation').isError(
@@ -97,7 +97,7 @@ export default defineCase({
     const rest = all.filter((name) => !kept.includes(name));
     expect(
       'CGP-045',
-      await beatUntil(context, modern, rest),
+      await heartbeatUntil(context, modern, rest),
       'partitions of the other member afterwards',
     ).equals(rest);
   },

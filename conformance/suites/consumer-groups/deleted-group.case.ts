@@ -2,12 +2,12 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { untilCommitted } from '../../testkit/groups/classic-member.ts';
-import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { commitOffsets, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
@@ -16,11 +16,14 @@ import { describeConsumers } from './described.ts';
 /** Prepares a group with a member and an offset, and its deletion. */
 async function groupInUse(context: CaseContext) {
   const { client } = context;
-  const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+  const [topic, member] = (await openConsumersOnTopic(context, 1, 1)) as [string, Consumer];
   await untilAssigned(context, [member], 1);
   const { groupId } = member;
   const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
-  await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
+  await untilCommitted(
+    client,
+    async () => await commitOffsets(client, groupId, [{ topic, offset: 5n }], 9, own),
+  );
   const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
   const refusals: Refusal[] = [
     {
@@ -39,7 +42,7 @@ export default defineCase({
   why: 'Only the offsets of an application that has stopped may be deleted.',
   checks: ['CGP-039', 'CGP-013'],
   apis: { ...consumerApis, OffsetCommit: 9, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect } = context;

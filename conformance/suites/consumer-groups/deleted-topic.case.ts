@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
-  beatUntil,
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntil,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
   untilOwned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -14,7 +14,7 @@ export default defineCase({
   why: 'A consumer continues to read a topic that was deleted and created again.',
   checks: ['CGP-037'],
   apis: { ...consumerApis, DeleteTopics: 1 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -25,22 +25,22 @@ export default defineCase({
     await untilOwned(
       context,
       member,
-      topics.flatMap((topic) => partitionsOf(topic, 2)),
+      topics.flatMap((topic) => namesOfPartitions(topic, 2)),
     );
 
     await client.deleteTopic(deleted);
-    const rest = [...partitionsOf(kept, 2), ...partitionsOf(replaced, 2)].sort();
-    expect('CGP-037.1', await beatUntil(context, member, rest), 'partitions after a topic was deleted')
+    const rest = [...namesOfPartitions(kept, 2), ...namesOfPartitions(replaced, 2)].sort();
+    expect('CGP-037.1', await heartbeatUntil(context, member, rest), 'partitions after a topic was deleted')
       .equals(rest)
       .orStop();
 
     await client.deleteTopic(replaced);
     const { topicId } = await client.createTopic(replaced, { partitions: 2 });
     // The member does not know the name of the new topic id, so it lists these partitions under the id.
-    const wanted = [...partitionsOf(kept, 2), ...partitionsOf(topicId, 2)].sort();
+    const wanted = [...namesOfPartitions(kept, 2), ...namesOfPartitions(topicId, 2)].sort();
     expect(
       'CGP-037.2',
-      await beatUntil(context, member, wanted),
+      await heartbeatUntil(context, member, wanted),
       'partitions after a topic was created again',
     ).equals(wanted);
   },

@@ -1,7 +1,7 @@
 /** Groups as ConsumerGroupDescribe shows them, with their lists in order. */
 import type { Client } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { byMemberId } from '../../testkit/groups/describe-groups.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -9,7 +9,7 @@ import type { Tree } from '../../wire/tree.ts';
 const namesIn = (assignment: unknown): string[] =>
   asList((assignment as Tree | null | undefined)?.topicPartitions)
     .flatMap(({ topicName, partitions }) =>
-      sorted(partitions ?? []).map((number) => `${topicName}-${number}`),
+      sortedIds(partitions ?? []).map((number) => `${topicName}-${number}`),
     )
     .sort();
 

@@ -1,13 +1,18 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { Consumer, consumerApis, consumersSince, memberId } from '../../testkit/groups/consumer-member.ts';
+import {
+  Consumer,
+  consumerApis,
+  consumerProtocolRelease,
+  newMemberId,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/empty-group',
   why: 'An application stops, changes its protocol, and resumes where it left off.',
   checks: ['CGP-017'],
   apis: { ...groupApis, ...consumerApis, OffsetCommit: 2 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -27,7 +32,7 @@ export default defineCase({
     await old!.mustLeave();
     const { connection } = await group.member();
     const options = { topics: [topic] };
-    const fresh = new Consumer(client, connection, group.id, new Map(), memberId(context, 0), options);
+    const fresh = new Consumer(client, connection, group.id, new Map(), newMemberId(context, 0), options);
     const { errorCode } = await fresh.beat();
     expect('CGP-017', errorCode, 'first join with the consumer protocol').isError('NONE').orStop();
     expect('CGP-017', await offset(), 'committed offset').equals(7n);

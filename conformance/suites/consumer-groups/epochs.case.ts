@@ -2,11 +2,11 @@ import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   consumerApis,
-  consumersSince,
-  memberId,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  newMemberId,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -15,11 +15,11 @@ export default defineCase({
   why: 'A consumer that is no longer a member must learn it before it commits offsets.',
   checks: ['CGP-004'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { expect } = context;
-    const [topic, a] = await openOnTopic(context, 1, 2);
+    const [topic, a] = await openConsumersOnTopic(context, 1, 2);
     await independently(context, async () => {
       expect(
         'CGP-004',
@@ -42,11 +42,11 @@ export default defineCase({
       );
       a!.begin();
       expect('CGP-004.2', (await a!.beat()).errorCode, 'second join').isError('NONE');
-      await settle(context, [a!], 2);
-      expect('CGP-004.2', a!.has(), 'partitions after the second join').equals(partitionsOf(topic, 2));
+      await heartbeatUntilStable(context, [a!], 2);
+      expect('CGP-004.2', a!.has(), 'partitions after the second join').equals(namesOfPartitions(topic, 2));
     };
     const beatAsUnknownMember = async (): Promise<void> => {
-      const nobody = await a!.beat({ memberId: memberId(context, 1) });
+      const nobody = await a!.beat({ memberId: newMemberId(context, 1) });
       expect('CGP-004', nobody.errorCode, 'heartbeat of an unknown member').isError('UNKNOWN_MEMBER_ID');
     };
     // The unknown member comes last, because it takes a partition if the broker admits it.

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
-  settle,
 } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -12,7 +12,7 @@ export default defineCase({
   why: 'A consumer reads all topics of an application, including those created later.',
   checks: ['CGP-011'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member with a regular expression gets the topics that match it, also one that is created later. It
@@ -28,10 +28,10 @@ export default defineCase({
     expect('CGP-011', invalid.errorCode, 'join with an invalid expression').isError(
       'INVALID_REGULAR_EXPRESSION',
     );
-    await settle(context, [a!], 2);
-    expect('CGP-011.1', a!.has(), 'partitions of topics that match').equals(partitionsOf(first, 2));
+    await heartbeatUntilStable(context, [a!], 2);
+    expect('CGP-011.1', a!.has(), 'partitions of topics that match').equals(namesOfPartitions(first, 2));
     partialMatcher!.options = { expression: first.slice(0, -1) };
-    await settle(context, [a!, partialMatcher!], 2);
+    await heartbeatUntilStable(context, [a!, partialMatcher!], 2);
     expect(
       'CGP-011.1',
       partialMatcher!.has(),
@@ -39,9 +39,9 @@ export default defineCase({
     ).equals([]);
 
     const { topicId } = await client.createTopic(second, { partitions: 1 });
-    await settle(context, [a!, partialMatcher!], 3);
+    await heartbeatUntilStable(context, [a!, partialMatcher!], 3);
     expect('CGP-011.1', a!.has(), 'partitions after a matching topic was created').equals(
-      [...partitionsOf(first, 2), `${topicId}-0`].sort(),
+      [...namesOfPartitions(first, 2), `${topicId}-0`].sort(),
     );
   },
 });

@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openOnTopic, settle } from '../../testkit/groups/consumer-member.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  openConsumersOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 
 const unsupportedAssignor = 112;
 
@@ -8,17 +13,17 @@ export default defineCase({
   why: 'A partition that moves loses the state that its consumer has built up.',
   checks: ['ASG-005'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Two members share six partitions. When a third joins, each keeps two of its three. When one leaves, the
     // others keep theirs, and get one more.
     const { expect, untestable } = context;
-    const [, ...members] = await openOnTopic(context, 3, 6, { assignor: 'uniform' });
+    const [, ...members] = await openConsumersOnTopic(context, 3, 6, { assignor: 'uniform' });
     const present = members.slice(0, 2);
     if ((await present[0]!.beat()).errorCode === unsupportedAssignor)
       untestable('the broker has no uniform assignor');
-    await settle(context, present, 6);
+    await heartbeatUntilStable(context, present, 6);
     const before = present.map((member) => member.has());
     expect(
       'ASG-005.2',
@@ -27,7 +32,7 @@ export default defineCase({
     )
       .equals([3, 3])
       .orStop();
-    await settle(context, members, 6);
+    await heartbeatUntilStable(context, members, 6);
     expect(
       'ASG-005.2',
       members.map((member) => member.has().length),
@@ -39,7 +44,7 @@ export default defineCase({
     const [leaving, ...staying] = members;
     const had = staying.map((member) => member.has());
     await leaving!.mustLeave();
-    await settle(context, staying, 6);
+    await heartbeatUntilStable(context, staying, 6);
     const counts = staying.map((member, i) => [
       member.has().length,
       member.has().filter((each) => had[i]!.includes(each)).length,

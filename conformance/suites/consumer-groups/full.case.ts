@@ -1,23 +1,28 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 /** Prepares a group with two members, and the joins of a third one. */
 async function fullGroup(context: CaseContext) {
-  const [topic, a, b, c] = (await openOnTopic(context, 3, 2)) as [string, Consumer, Consumer, Consumer];
+  const [topic, a, b, c] = (await openConsumersOnTopic(context, 3, 2)) as [
+    string,
+    Consumer,
+    Consumer,
+    Consumer,
+  ];
   await untilAssigned(context, [a, b], 2);
   const old = await (await findGroup(context)).member({
     instanceId: 'old',
-    protocols: [{ name: 'range', metadata: subscription(topic) }],
+    protocols: [{ name: 'range', metadata: encodeSubscription(topic) }],
   });
   const error = 'GROUP_MAX_SIZE_REACHED';
   const refusals: Refusal[] = [
@@ -42,7 +47,7 @@ export default defineCase({
   why: 'An application that keeps starting consumers must not exhaust the memory of the coordinator.',
   checks: ['CGP-029'],
   apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
   needs: ['config'],
   config: { 'group.consumer.max.size': '2' },
 

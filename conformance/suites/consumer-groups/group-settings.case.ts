@@ -1,7 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { changeConfigs, configChangeApis, describeConfigs, SET } from '../../testkit/admin/configs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 
 const resourceType = 32;
 const sourceOfGroup = 8;
@@ -12,17 +16,17 @@ export default defineCase({
   why: 'One application needs different timeouts from the others.',
   checks: ['CGP-020'],
   apis: { ...consumerApis, AlterConfigs: 0, IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
-  since: consumersSince,
-  axes: { api: changingApis },
+  since: consumerProtocolRelease,
+  axes: { api: configChangeApis },
 
   async run(context) {
     const { client, axis, expect, topicName } = context;
-    const [, a] = await openOnTopic(context, 1, 1);
+    const [, a] = await openConsumersOnTopic(context, 1, 1);
     const api = String(axis.api);
     const set = async (name: string, value: string, groupId = a!.groupId): Promise<unknown> =>
-      (await errorsOf(client, [[resourceType, groupId, [[name, SET, value]]]], { api }))[0];
+      (await changeConfigs(client, [[resourceType, groupId, [[name, SET, value]]]], { api }))[0];
     const look = async (): Promise<readonly unknown[]> => {
-      const entry = (await described(client, resourceType, a!.groupId, [interval])).get(interval);
+      const entry = (await describeConfigs(client, resourceType, a!.groupId, [interval])).get(interval);
       return [entry?.value, entry?.configSource];
     };
 

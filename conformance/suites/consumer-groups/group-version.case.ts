@@ -1,6 +1,10 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 
 const [upgrade, safeDowngrade] = [1, 2];
 
@@ -9,12 +13,12 @@ export default defineCase({
   why: 'During an upgrade some brokers cannot coordinate such a group yet.',
   checks: ['CGP-018'],
   apis: { ...consumerApis, UpdateFeatures: 1 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
   destructive: true,
 
   async run(context) {
     const { client, expect, untestable } = context;
-    const [, a] = await openOnTopic(context, 1, 1);
+    const [, a] = await openConsumersOnTopic(context, 1, 1);
     const setLevel = async (maxVersionLevel: number, upgradeType: number): Promise<void> => {
       const featureUpdates = [{ feature: 'group.version', maxVersionLevel, upgradeType }];
       const version = client.version('UpdateFeatures', 2);

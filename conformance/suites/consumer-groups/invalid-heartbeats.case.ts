@@ -4,9 +4,9 @@ import { invalidRequest } from '../../driver/endings.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
   openConsumers,
-  openOnTopic,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -14,11 +14,11 @@ export default defineCase({
   why: 'The author of a client sees a mistake at once.',
   checks: ['CGP-009', 'CGP-055'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect } = context;
-    const [topic, first] = await openOnTopic(context, 1, 1);
+    const [topic, first] = await openConsumersOnTopic(context, 1, 1);
     let member = first!;
     let groups = 0;
     const expectError = async (

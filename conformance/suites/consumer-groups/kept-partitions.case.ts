@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -13,13 +13,13 @@ export default defineCase({
   why: 'A consumer whose processing hangs still sends heartbeats from another thread.',
   checks: ['CGP-007'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Member `a` owns both partitions, and ignores the assignment that gives one to `b`. After its rebalance
     // timeout it is removed, and `b` gets both.
     const { client, expect } = context;
-    const [topic, a, b] = await openOnTopic(context, 2, 2, { rebalanceTimeoutMs: 3_000 });
+    const [topic, a, b] = await openConsumersOnTopic(context, 2, 2, { rebalanceTimeoutMs: 3_000 });
     await untilAssigned(context, [a!], 2);
     a!.hangs = true;
     let code: unknown = 0;
@@ -29,7 +29,7 @@ export default defineCase({
       await client.sleep(250);
     }
     expect('CGP-007', code, 'heartbeat of a member that keeps its partitions').isError('UNKNOWN_MEMBER_ID');
-    await settle(context, [b!], 2);
-    expect('CGP-007', b!.has(), 'partitions of the other member').equals(partitionsOf(topic, 2));
+    await heartbeatUntilStable(context, [b!], 2);
+    expect('CGP-007', b!.has(), 'partitions of the other member').equals(namesOfPartitions(topic, 2));
   },
 });

@@ -3,10 +3,10 @@ import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  memberId,
-  openOnTopic,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  newMemberId,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -17,11 +17,11 @@ const fenced = 'FENCED_MEMBER_EPOCH';
 /** Prepares a member that has got a new epoch with fewer partitions, and heartbeats with wrong epochs. */
 async function memberWithNewEpoch(context: CaseContext) {
   const { client, untestable } = context;
-  const [topic, a, b] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
+  const [topic, a, b] = (await openConsumersOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
   await untilAssigned(context, [a], 2);
   const all = [{ topicId: await client.topicId(topic), partitions: [0, 1] }];
   const epochs = new Set([a.epoch]);
-  await settle(context, [a, b], 2, () => epochs.add(a.epoch));
+  await heartbeatUntilStable(context, [a, b], 2, () => epochs.add(a.epoch));
   const [previous, current] = [...epochs].slice(-2);
   if (previous === undefined || current === undefined || a.has().length !== 1)
     return untestable('the first member gets no new epoch with fewer partitions');
@@ -45,9 +45,9 @@ async function memberWithNewEpoch(context: CaseContext) {
       topicPartitions: null,
     }),
     refusal('CGP-004', 'a later epoch', fenced, { memberEpoch: current + 1 }),
-    refusal('CGP-004', 'an unknown member', 'UNKNOWN_MEMBER_ID', { memberId: memberId(context, 2) }),
+    refusal('CGP-004', 'an unknown member', 'UNKNOWN_MEMBER_ID', { memberId: newMemberId(context, 2) }),
     refusal('CGP-025', 'an unknown member that leaves', 'UNKNOWN_MEMBER_ID', {
-      memberId: memberId(context, 2),
+      memberId: newMemberId(context, 2),
       memberEpoch: -1,
     }),
   ];
@@ -59,7 +59,7 @@ export default defineCase({
   why: 'A consumer that missed the response with its new epoch continues. One that missed more may read partitions of other members.',
   checks: ['CGP-025', 'CGP-004', 'CGP-032'],
   apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member repeats its previous epoch, as after a lost response. That is accepted only if it lists no

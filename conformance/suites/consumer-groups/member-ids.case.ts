@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -12,14 +12,17 @@ export default defineCase({
   why: 'A client that leaves the member id to the broker must get one of its own.',
   checks: ['CGP-033', 'CGP-034'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
   axes: { version: { api: 'ConsumerGroupHeartbeat', to: 0 } },
 
   async run(context) {
     // In version 0 a member joins with an empty id, and the broker gives it one. Version 1 refuses that.
     // Other empty or blank fields are invalid in version 0 too.
     const { client, expect } = context;
-    const [topic, { groupId, connection }] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+    const [topic, { groupId, connection }] = (await openConsumersOnTopic(context, 1, 1)) as [
+      string,
+      Consumer,
+    ];
     const beat = async (changes: Tree, version = 0): Promise<Tree> =>
       // Another group id may have another coordinator.
       await ('groupId' in changes ? client : connection).call('ConsumerGroupHeartbeat', version, {

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
-  settle,
 } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -12,19 +12,19 @@ export default defineCase({
   why: 'Records of new partitions are read without a restart of the consumers.',
   checks: ['CGP-012', 'CGP-054'],
   apis: { ...consumerApis, CreatePartitions: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect, topicName } = context;
     const [known, missing] = [topicName('known'), topicName('missing')];
     await client.createTopic(known, { partitions: 1 });
     const [a] = await openConsumers(context, 1, { named: [known], topics: [known, missing] });
-    await settle(context, [a!], 1);
+    await heartbeatUntilStable(context, [a!], 1);
     expect('CGP-012', a!.has(), 'partitions of the topic that exists').equals([`${known}-0`]);
 
     const expectAdded = async (partitions: readonly string[], event: string): Promise<void> => {
       const { epoch } = a!;
-      await settle(context, [a!], partitions.length);
+      await heartbeatUntilStable(context, [a!], partitions.length);
       expect('CGP-012', a!.has(), `partitions after ${event}`).equals(partitions).orStop();
       expect('CGP-054', a!.epoch, `member epoch after ${event}`).atLeast(epoch + 1);
     };
@@ -32,9 +32,9 @@ export default defineCase({
     const topics = [{ name: known, count: 3, assignments: null }];
     const body = { topics, timeoutMs: 30_000, validateOnly: false };
     await client.call('CreatePartitions', body);
-    await expectAdded(partitionsOf(known, 3), 'the topic got more');
+    await expectAdded(namesOfPartitions(known, 3), 'the topic got more');
 
     const { topicId } = await client.createTopic(missing, { partitions: 1 });
-    await expectAdded([...partitionsOf(known, 3), `${topicId}-0`].sort(), 'the other topic was created');
+    await expectAdded([...namesOfPartitions(known, 3), `${topicId}-0`].sort(), 'the other topic was created');
   },
 });

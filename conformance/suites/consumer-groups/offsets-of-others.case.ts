@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { commitOffsets, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -12,14 +12,14 @@ import type { Tree } from '../../wire/tree.ts';
 /** Prepares a group whose member has offsets for its topic and for another, and the requests of others. */
 async function groupWithOffsets(context: CaseContext) {
   const { client, topicName } = context;
-  const [topic, member] = await openOnTopic(context, 1, 1);
+  const [topic, member] = await openConsumersOnTopic(context, 1, 1);
   const unread = topicName('unread');
   await client.createTopic(unread);
   await untilAssigned(context, [member!], 1);
   const { groupId, id: memberId, epoch } = member!;
   const own = { memberId, generationIdOrMemberEpoch: epoch };
   const commitAs = async (who: Tree, offset: bigint, name = topic): Promise<unknown> =>
-    (await commit(client, groupId, [{ topic: name, offset }], 9, who))[0];
+    (await commitOffsets(client, groupId, [{ topic: name, offset }], 9, who))[0];
   const fetchAs = async (who: Tree): Promise<number> => {
     const groups = [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }], ...who }];
     return firstErrorIn(await client.call('OffsetFetch', 9, { groups }));
@@ -57,7 +57,7 @@ export default defineCase({
   id: 'consumer-groups/offsets-of-others',
   why: 'Tools read and reset offsets without being members, and must not reset them while consumers run.',
   checks: ['CGP-031', 'GOF-012'],
-  since: consumersSince,
+  since: consumerProtocolRelease,
   apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9, OffsetDelete: 0 },
 
   async run(context) {

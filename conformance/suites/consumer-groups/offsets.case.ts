@@ -3,8 +3,8 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -15,13 +15,13 @@ export default defineCase({
   why: 'A consumer that was slow must not move the offset of a partition that another one reads now.',
   checks: ['CGP-010', 'CGP-040'],
   apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member commits and fetches offsets with its epoch; a later epoch is refused. While it gives up a
     // partition, it may still commit for it. Once another member owns it, the old epoch is refused.
     const { expect, untestable } = context;
-    const [topic, a, b] = await openOnTopic(context, 2, 2);
+    const [topic, a, b] = await openConsumersOnTopic(context, 2, 2);
     await untilAssigned(context, [a!], 2);
     const commit = async (member: Consumer, partition: number, changes: Tree = {}): Promise<unknown> => {
       const partitions = [{ partitionIndex: partition, committedOffset: 7n, committedMetadata: '' }];

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { commitOffsets, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
@@ -43,7 +43,7 @@ export default defineCase({
       version = 9,
     ): Promise<unknown[]> => {
       const own = { memberId: member.id, generationIdOrMemberEpoch: epoch };
-      return await commit(
+      return await commitOffsets(
         client,
         member.groupId,
         topics.map((topic) => ({ topic, offset })),

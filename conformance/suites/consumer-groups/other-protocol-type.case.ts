@@ -1,23 +1,27 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
-import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
+import {
+  consumerApis,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/other-protocol-type',
   why: 'The bytes of another protocol type may happen to look like a subscription.',
   checks: ['CGP-022'],
   apis: { ...groupApis, ...consumerApis },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A Connect worker, whose metadata looks like a subscription, forms a classic group. A member with the
     // consumer protocol must not be able to join it, and the worker is not disturbed.
     const { expect } = context;
-    const [topic, consumer] = await openOnTopic(context, 1, 1);
+    const [topic, consumer] = await openConsumersOnTopic(context, 1, 1);
     const group = await findGroup(context);
-    const protocols = [{ name: 'default', metadata: subscription(topic) }];
+    const protocols = [{ name: 'default', metadata: encodeSubscription(topic) }];
     const worker = await group.member({ protocolType: 'connect', protocols });
     await group.gather([worker]);
     await worker.mustSync({ [worker.id]: new Uint8Array(0) });

@@ -1,20 +1,20 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, encodeText } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
   openConsumers,
 } from '../../testkit/groups/consumer-member.ts';
-import { assignmentOf } from './classic-bytes.ts';
+import { encodeAssignment } from './classic-bytes.ts';
 
 export default defineCase({
   id: 'consumer-groups/refused-upgrade',
   why: 'An application with an assignor of its own must not lose its assignments to one misconfigured consumer.',
   checks: ['CGP-047'],
   apis: { ...groupApis, ...consumerApis },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A classic group has a subscription or an assignment that the coordinator cannot convert. A member with
@@ -22,11 +22,15 @@ export default defineCase({
     const { client, expect } = context;
     const topic = context.topicName();
     await client.createTopic(topic);
-    const [readable, cut] = [assignmentOf(topic, [0]), 7];
+    const [readable, cut] = [encodeAssignment(topic, [0]), 7];
     const examples = [
-      ['user data in an assignment', subscription(topic), assignmentOf(topic, [0], bytes('state'))],
-      ['an assignment that ends early', subscription(topic), readable.slice(0, cut)],
-      ['a subscription that ends early', subscription(topic).slice(0, cut), readable],
+      [
+        'user data in an assignment',
+        encodeSubscription(topic),
+        encodeAssignment(topic, [0], encodeText('state')),
+      ],
+      ['an assignment that ends early', encodeSubscription(topic), readable.slice(0, cut)],
+      ['a subscription that ends early', encodeSubscription(topic).slice(0, cut), readable],
     ] as const;
     // Each example has a group of its own, because a join that is accepted converts it.
     await context.eachExample(examples.entries(), async ([at, [what, metadata, assignment]]) => {

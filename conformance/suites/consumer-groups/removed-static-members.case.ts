@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import {
-  beatUntil,
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
+  consumerProtocolRelease,
+  heartbeatUntil,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
@@ -16,14 +16,14 @@ export default defineCase({
   why: 'The partitions of a static member that will not come back have to be read by another one.',
   checks: ['CGP-035', 'CGP-036'],
   apis: { ...consumerApis, LeaveGroup: 3, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A static member leaves for good (epoch −1), which frees its instance id for `next`. Another leaves
     // temporarily (epoch −2). LeaveGroup then removes both instance ids, and gives an unknown one
     // UNKNOWN_MEMBER_ID (25). The last member gets all partitions.
     const { client, expect } = context;
-    const [topic, former, next, away, other] = (await openOnTopic(context, 4, 3)) as [
+    const [topic, former, next, away, other] = (await openConsumersOnTopic(context, 4, 3)) as [
       string,
       Consumer,
       Consumer,
@@ -69,7 +69,9 @@ export default defineCase({
     ]);
     const left = asList((await describeConsumers(client, groupId)).members).map(({ memberId }) => memberId);
     expect('CGP-036.1', left, 'members after it', 'cluster-state').equals([other.id]).orStop();
-    const all = partitionsOf(topic, 3);
-    expect('CGP-036.2', await beatUntil(context, other, all), 'partitions of the last member').equals(all);
+    const all = namesOfPartitions(topic, 3);
+    expect('CGP-036.2', await heartbeatUntil(context, other, all), 'partitions of the last member').equals(
+      all,
+    );
   },
 });

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import { untilToldToRevoke } from './revoking.ts';
 
@@ -15,11 +15,11 @@ export default defineCase({
   why: 'A member that has revoked its partitions must not be removed one rebalance timeout later.',
   checks: ['CGP-024'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect } = context;
-    const [, a, b] = (await openOnTopic(context, 2, 2, { rebalanceTimeoutMs })) as [
+    const [, a, b] = (await openConsumersOnTopic(context, 2, 2, { rebalanceTimeoutMs })) as [
       string,
       Consumer,
       Consumer,

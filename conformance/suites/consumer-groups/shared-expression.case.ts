@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
-  settle,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -13,7 +13,7 @@ export default defineCase({
   why: 'When one of two members drops a shared regular expression, its subscription changes although that of the group does not.',
   checks: ['CGP-003'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -26,9 +26,9 @@ export default defineCase({
     await untilAssigned(context, members, 4);
     const [a, b] = members;
     b!.options = {};
-    await settle(context, members, 4);
+    await heartbeatUntilStable(context, members, 4);
     expect('CGP-003', [a!.has(), b!.has()], 'partitions of both members').equals([
-      partitionsOf(topic, 4),
+      namesOfPartitions(topic, 4),
       [],
     ]);
   },

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['CGP-006'],
   needs: ['config'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
   config: {
     'group.consumer.min.session.timeout.ms': '1000',
     'group.consumer.session.timeout.ms': '4000',
@@ -26,13 +26,13 @@ export default defineCase({
     // The group has three members. `a` stops its heartbeats, and a static member leaves temporarily (epoch
     // −2). After the session timeout both are removed, and `b` has all partitions.
     const { expect } = context;
-    const [topic, a, b, away] = await openOnTopic(context, 3, 3);
+    const [topic, a, b, away] = await openConsumersOnTopic(context, 3, 3);
     away!.options = { topics: [topic], instanceId: 'away' };
     await untilAssigned(context, [a!, b!, away!], 3);
     await away!.mustLeave(-2);
-    await settle(context, [b!], 3);
+    await heartbeatUntilStable(context, [b!], 3);
     expect('CGP-006', b!.has(), 'partitions of the member that sends heartbeats').equals(
-      partitionsOf(topic, 3),
+      namesOfPartitions(topic, 3),
     );
     expect('CGP-006', (await a!.beat()).errorCode, 'heartbeat of the silent member').isError(
       'UNKNOWN_MEMBER_ID',

@@ -2,12 +2,12 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
@@ -22,16 +22,16 @@ export default defineCase({
   why: 'A consumer with the classic protocol that hangs must lose its partitions even in a group with both protocols.',
   checks: ['CGP-028'],
   apis: { ...groupApis, ...consumerApis, JoinGroup: 1, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Five classic members join a group with the consumer protocol. Four of them each miss a timeout, and are
     // removed. The fifth joins again on every REBALANCE_IN_PROGRESS (27), and stays.
     const { client, expect } = context;
-    const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
+    const [topic, modern] = (await openConsumersOnTopic(context, 1, 4)) as [string, Consumer];
     await untilAssigned(context, [modern], 4);
     const group = await findGroup(context);
-    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription(topic) }];
     const join = async (options: MemberOptions, syncs: boolean): Promise<Member> => {
       const member = await group.member({ protocols, ...options });
       await member.mustJoin();

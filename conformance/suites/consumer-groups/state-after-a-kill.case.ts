@@ -3,9 +3,9 @@ import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 import { untilToldToRevoke } from './revoking.ts';
@@ -15,7 +15,7 @@ export default defineCase({
   why: 'A coordinator that restarts during a rebalance must still know the owner of each partition.',
   checks: ['CGP-026'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
   needs: ['restart', 'kill'],
   destructive: true,
 
@@ -24,7 +24,7 @@ export default defineCase({
     // described as before, and `b` gets its partitions only when `a` confirms.
     const { client, cluster, expect } = context;
     const rebalanceTimeoutMs = 600_000;
-    const [topic, a, b, gone] = (await openOnTopic(context, 3, 4, { rebalanceTimeoutMs })) as [
+    const [topic, a, b, gone] = (await openConsumersOnTopic(context, 3, 4, { rebalanceTimeoutMs })) as [
       string,
       Consumer,
       Consumer,
@@ -62,7 +62,7 @@ export default defineCase({
     expect('CGP-026.2', b.has(), 'partitions of the new member before the first member has confirmed').equals(
       [],
     );
-    await settle(context, [a, b], 4);
+    await heartbeatUntilStable(context, [a, b], 4);
     expect(
       'CGP-026.2',
       [a.has().length, b.has().length],

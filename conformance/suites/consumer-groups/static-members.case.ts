@@ -3,11 +3,11 @@ import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  memberId,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  newMemberId,
   openConsumers,
-  openOnTopic,
-  settle,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -16,11 +16,11 @@ const [beatsMeanwhile, betweenBeatsMs] = [10, 250];
 
 /** Prepares a group with a static member and another one, and a join with the instance id of the first. */
 async function groupWithStaticMember(named: CaseContext) {
-  const [topic, a, b] = (await openOnTopic(named, 2, 4)) as [string, Consumer, Consumer];
+  const [topic, a, b] = (await openConsumersOnTopic(named, 2, 4)) as [string, Consumer, Consumer];
   a.options = { topics: [topic], instanceId: 'one' };
   await untilAssigned(named, [a, b], 4);
 
-  const join = { memberId: memberId(named, 2), memberEpoch: 0, topicPartitions: [] };
+  const join = { memberId: newMemberId(named, 2), memberEpoch: 0, topicPartitions: [] };
   const refusal: Refusal = {
     id: 'CGP-008',
     what: 'a join with the instance id of a present member',
@@ -35,7 +35,7 @@ export default defineCase({
   why: 'A consumer that is restarted for an update keeps the same partitions.',
   checks: ['CGP-008'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A static member leaves temporarily (epoch −2), and returns with a new member id. Its partitions wait
@@ -49,7 +49,7 @@ export default defineCase({
 
     const gone = await a.beat({ memberEpoch: -2, topicPartitions: null });
     expect('CGP-008.1', gone.errorCode, 'error code when the member leaves temporarily').isError('NONE');
-    a.begin(memberId(context, 2));
+    a.begin(newMemberId(context, 2));
     for (let count = 0; count < beatsMeanwhile; count++) {
       await b.beat();
       await context.client.sleep(betweenBeatsMs);
@@ -57,7 +57,7 @@ export default defineCase({
     if (hasEqualShares)
       expect('CGP-008.1', b.has(), 'partitions of the other member meanwhile').equals(others);
     expect('CGP-008.1', (await a.beat()).errorCode, 'join with the same instance id').isError('NONE');
-    await settle(context, [a, b], 4);
+    await heartbeatUntilStable(context, [a, b], 4);
     if (hasEqualShares) expect('CGP-008.1', a.has(), 'partitions after the restart').equals(had);
     const late = await a.beat({ memberId: formerId });
     expect('CGP-008', late.errorCode, 'heartbeat with the former member id').isError('FENCED_INSTANCE_ID');
@@ -67,8 +67,8 @@ export default defineCase({
     await a.beat({ memberEpoch: -2, topicPartitions: null });
     const [next] = (await openConsumers(named, 1, { named: [topic, other] })) as [Consumer];
     next.options = { topics: [other], instanceId: 'one' };
-    next.begin(memberId(context, 3));
-    await settle(context, [next, b], 5);
+    next.begin(newMemberId(context, 3));
+    await heartbeatUntilStable(context, [next, b], 5);
     expect('CGP-008.3', next.has(), 'partitions after a restart with another topic').equals([`${other}-0`]);
     if (!hasEqualShares) context.untestable('the members do not get equal shares of the partitions');
   },

@@ -2,15 +2,15 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
-import { assigned } from './classic-bytes.ts';
+import { decodeAssignment } from './classic-bytes.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({
@@ -26,19 +26,24 @@ export default defineCase({
     DescribeGroups: 0,
     ConsumerGroupDescribe: 0,
   },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A static member restarts with the classic protocol, and then with the consumer protocol again. Then
     // both members restart as classic ones, which converts the group. Each always keeps its partitions.
     const { client, expect } = context;
-    const [topic, a, b, next] = (await openOnTopic(context, 3, 4)) as [string, Consumer, Consumer, Consumer];
+    const [topic, a, b, next] = (await openConsumersOnTopic(context, 3, 4)) as [
+      string,
+      Consumer,
+      Consumer,
+      Consumer,
+    ];
     for (const member of [a, next]) member.options = { topics: [topic], instanceId: 'one' };
     b.options = { topics: [topic], instanceId: 'two' };
     await untilAssigned(context, [a, b], 4);
     const [ofA, ofB] = [a.has(), b.has()];
     const group = await findGroup(context);
-    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription(topic) }];
     const restartAsClassic = async (member: Consumer, partitions: readonly string[]): Promise<Member> => {
       await member.mustLeave(-2);
       const old = await group.member({ instanceId: member.options.instanceId!, protocols });
@@ -47,9 +52,11 @@ export default defineCase({
         .orStop();
       const { errorCode, assignment } = await old.sync();
       expect('CGP-048', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
-      expect('CGP-048', assigned(assignment as Uint8Array), 'partitions with the classic protocol').equals(
-        partitions,
-      );
+      expect(
+        'CGP-048',
+        decodeAssignment(assignment as Uint8Array),
+        'partitions with the classic protocol',
+      ).equals(partitions);
       return old;
     };
 
@@ -69,7 +76,7 @@ export default defineCase({
     );
     expect(
       'CGP-048',
-      shown.map((each) => each && assigned(each as Uint8Array)),
+      shown.map((each) => each && decodeAssignment(each as Uint8Array)),
       'partitions in DescribeGroups',
     ).equals([ofA, ofB]);
   },

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey, schemaVersionOf } from '../../testkit/cluster/internal-topics.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
@@ -20,23 +20,23 @@ export default defineCase({
   why: 'Another broker reads these records when it becomes the coordinator.',
   checks: ['CGP-019', 'CGP-052'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, DeleteGroups: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A member joins and leaves, and the group is deleted. __consumer_offsets has a record of each kind, and
     // in the end a tombstone for each.
     const { client, expect, untestable } = context;
-    const [topic, a] = await openOnTopic(context, 1, 1);
+    const [topic, a] = await openConsumersOnTopic(context, 1, 1);
     a!.options = { expression: topic.replaceAll('.', '[.]') };
     await untilAssigned(context, [a!], 1);
-    const { length } = await partitionsOf(client, internal);
+    const { length } = await listedPartitions(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
     const partition = partitionOfKey(a!.groupId, length);
     /** Tells for each key version whether the last record of this group has a value or is a tombstone. */
     const look = async (): Promise<ReadonlyMap<number, boolean>> => {
       const stored = (await client.fetchAll(internal, partition)).flatMap(({ records }) => records);
       const own = stored.filter(({ key }) => new TextDecoder().decode(key!).includes(a!.groupId));
-      return new Map(own.map(({ key, value }) => [versionOf(key!), value !== null]));
+      return new Map(own.map(({ key, value }) => [schemaVersionOf(key!), value !== null]));
     };
     const present = await client.eventually(
       look,

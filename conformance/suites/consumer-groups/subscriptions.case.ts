@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
   openConsumers,
-  partitionsOf,
-  settle,
 } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -12,7 +12,7 @@ export default defineCase({
   why: 'Applications that read different topics can use one group.',
   checks: ['CGP-003'],
   apis: consumerApis,
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -21,20 +21,20 @@ export default defineCase({
     const named = [one, other];
     const [a, b] = await openConsumers(context, 2, { named, topics: [one] });
     b!.options = { topics: [one, other] };
-    await settle(context, [a!, b!], 6);
-    const both = [...partitionsOf(one, 3), ...partitionsOf(other, 3)].sort();
+    await heartbeatUntilStable(context, [a!, b!], 6);
+    const both = [...namesOfPartitions(one, 3), ...namesOfPartitions(other, 3)].sort();
     expect('CGP-003', [...a!.has(), ...b!.has()].sort(), 'partitions of both members').equals(both);
     expect('CGP-003', b!.has(), 'partitions of the only member with the second topic').holds(
-      (has: string[]) => partitionsOf(other, 3).every((partition) => has.includes(partition)),
+      (has: string[]) => namesOfPartitions(other, 3).every((partition) => has.includes(partition)),
       'all partitions of this topic',
     );
 
     a!.options = { topics: [other] };
     b!.options = { topics: [one] };
-    await settle(context, [a!, b!], 6);
+    await heartbeatUntilStable(context, [a!, b!], 6);
     expect('CGP-003', [a!.has(), b!.has()], 'partitions after both subscribe to another topic').equals([
-      partitionsOf(other, 3),
-      partitionsOf(one, 3),
+      namesOfPartitions(other, 3),
+      namesOfPartitions(one, 3),
     ]);
   },
 });

@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
-import { limitedRecords, tooManyBytes } from '../../testkit/groups/record-limit.ts';
+import { smallRecordSettings, tooManyBytes } from '../../testkit/groups/record-limit.ts';
 import { describeConsumers } from './described.ts';
 
 const nameBytes = 200;
@@ -19,15 +19,15 @@ export default defineCase({
   id: 'consumer-groups/too-large',
   why: 'A group that differs from its records changes when its coordinator restarts.',
   checks: ['CGP-030', 'CGP-053'],
-  since: consumersSince,
+  since: consumerProtocolRelease,
   apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
-  config: limitedRecords,
+  config: smallRecordSettings,
 
   async run(context) {
     // Subscribe to so many topics that the record of the member exceeds message.max.bytes. The request fails,
     // with either protocol, and the group stays as it was.
     const { client, expect } = context;
-    const [topic, member, newcomer] = await openOnTopic(context, 2, 2);
+    const [topic, member, newcomer] = await openConsumersOnTopic(context, 2, 2);
     await untilAssigned(context, [member!], 2);
     // After a failed write Apache Kafka 4.3.1 may list a member twice, with equal fields.
     const look = async (): Promise<unknown> => {
@@ -51,12 +51,12 @@ export default defineCase({
         expect('CGP-030', await look(), 'group after it').equals(before);
       },
     );
-    const protocols = [{ name: 'range', metadata: subscription(topic, ...others) }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription(topic, ...others) }];
     const old = await (await findGroup(context)).member({ instanceId: 'old', protocols });
     expect('CGP-053', (await old.join()).errorCode, 'error code of a large JoinGroup', 'error').notEquals(0);
     expect('CGP-053', await look(), 'group after it').equals(before);
-    await settle(context, [member!, newcomer!], 2);
+    await heartbeatUntilStable(context, [member!, newcomer!], 2);
     const assigned = [...member!.has(), ...newcomer!.has()].sort();
-    expect('CGP-030', assigned, 'partitions of both members later').equals(partitionsOf(topic, 2));
+    expect('CGP-030', assigned, 'partitions of both members later').equals(namesOfPartitions(topic, 2));
   },
 });

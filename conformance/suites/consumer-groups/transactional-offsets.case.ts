@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import {
   consumerApis,
-  consumersSince,
-  openOnTopic,
+  consumerProtocolRelease,
+  openConsumersOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 import {
@@ -17,11 +17,11 @@ export default defineCase({
   why: 'Producers know only the errors of the classic protocol, and treat all others as fatal.',
   checks: ['TXN-013', 'CGP-043'],
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     const { client, expect } = context;
-    const [topic, a] = await openOnTopic(context, 1, 1);
+    const [topic, a] = await openConsumersOnTopic(context, 1, 1);
     await untilAssigned(context, [a!], 1);
     const { groupId, id, epoch } = a!;
     const producer = await openProducer(context);

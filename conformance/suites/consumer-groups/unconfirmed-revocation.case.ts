@@ -3,10 +3,10 @@ import { asList } from '../../driver/client/destinations.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
-  settle,
+  consumerProtocolRelease,
+  heartbeatUntilStable,
+  namesOfPartitions,
+  openConsumersOnTopic,
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 import { untilToldToRevoke } from './revoking.ts';
@@ -19,13 +19,13 @@ export default defineCase({
   why: 'A consumer sends heartbeats without partitions while it still processes those that it is to give up.',
   checks: ['CGP-002', 'CGP-013'],
   apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // Member `a` is told to give up partitions to `b`. Its heartbeats then list null, or all partitions but
     // one. `b` must not get a partition that `a` still holds.
     const { client, expect } = context;
-    const [topic, a, b] = (await openOnTopic(context, 2, 4)) as [string, Consumer, Consumer];
+    const [topic, a, b] = (await openConsumersOnTopic(context, 2, 4)) as [string, Consumer, Consumer];
     await untilToldToRevoke(context, [a, b], 4);
     const topicId = await client.topicId(topic);
     const kept = a.has();
@@ -47,9 +47,9 @@ export default defineCase({
       [groupState, targets.sort()],
       'state and target partitions of the members',
       'cluster-state',
-    ).equals(['Reconciling', partitionsOf(topic, 4)]);
+    ).equals(['Reconciling', namesOfPartitions(topic, 4)]);
     for (const [what, topicPartitions, listed] of unconfirmed) {
-      const held: readonly string[] = topicPartitions === null ? partitionsOf(topic, 4) : listed;
+      const held: readonly string[] = topicPartitions === null ? namesOfPartitions(topic, 4) : listed;
       for (let beat = 0; beat < beats; beat++) {
         await a.beat({ topicPartitions });
         await b.beat();
@@ -64,9 +64,9 @@ export default defineCase({
         .orStop();
     }
 
-    await settle(context, [a, b], 4);
+    await heartbeatUntilStable(context, [a, b], 4);
     expect('CGP-002', [...a.has(), ...b.has()].sort(), 'partitions after the confirmation').equals(
-      partitionsOf(topic, 4),
+      namesOfPartitions(topic, 4),
     );
   },
 });

@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { schemaVersionOf } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
-  openOnTopic,
-  partitionsOf,
+  consumerProtocolRelease,
+  namesOfPartitions,
+  openConsumersOnTopic,
   untilOwned,
 } from '../../testkit/groups/consumer-member.ts';
-import { assigned, subscriptionWith } from './classic-bytes.ts';
+import { decodeAssignment, subscriptionWith } from './classic-bytes.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({
@@ -26,17 +26,23 @@ export default defineCase({
     OffsetCommit: 8,
     ConsumerGroupDescribe: 0,
   },
-  since: consumersSince,
+  since: consumerProtocolRelease,
 
   async run(context) {
     // A classic member joins while `modern`, which has the consumer protocol, holds both partitions and
     // ignores new assignments. The classic member is told to join again only when its partition is free. Its
     // assignment has the version of its subscription.
     const { client, expect, untestable } = context;
-    const [topic, modern, newcomer] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
-    await untilOwned(context, modern, partitionsOf(topic, 2));
+    const [topic, modern, newcomer] = (await openConsumersOnTopic(context, 2, 2)) as [
+      string,
+      Consumer,
+      Consumer,
+    ];
+    await untilOwned(context, modern, namesOfPartitions(topic, 2));
     const group = await findGroup(context);
-    const classic = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    const classic = await group.member({
+      protocols: [{ name: 'range', metadata: encodeSubscription(topic) }],
+    });
     const untilTargets = async (): Promise<void> => {
       const look = async (): Promise<boolean> => {
         await modern.beat();
@@ -50,7 +56,7 @@ export default defineCase({
       await classic.mustJoin();
       const { errorCode, assignment } = await classic.sync();
       expect('CGP-046', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
-      return [versionOf(assignment as Uint8Array), assigned(assignment as Uint8Array).length];
+      return [schemaVersionOf(assignment as Uint8Array), decodeAssignment(assignment as Uint8Array).length];
     };
 
     modern.hangs = true;

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { inProgress } from '../../testkit/admin/reassignments.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
-import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
-import { isDeleted, joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import { createTopicByZnode, eventualStateZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { acceptingAnswer, noAnswer, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
+import { isTopicZnodeDeleted, joinFakeBroker } from '../../testkit/peers/fake-zk-brokers.ts';
 
 /** The ids of three fake brokers. */
 const [live, other, lost] = [901, 902, 903];
@@ -25,8 +25,8 @@ export default defineCase({
     // While the cluster has no controller, a broker is lost, and znodes ask for a preferred election, a
     // reassignment and a deletion. The next controller must find and handle all of it.
     const { client, cluster, expect, topicName } = context;
-    const [fake, leaving] = [await joined(context, live), await joined(context, lost)];
-    await joined(context, other);
+    const [fake, leaving] = [await joinFakeBroker(context, live), await joinFakeBroker(context, lost)];
+    await joinFakeBroker(context, other);
     const { zookeeper } = fake;
     const clients = { client, zookeeper };
     const [led, preferred, moved, deleted] = [
@@ -36,11 +36,11 @@ export default defineCase({
       topicName('deleted'),
     ];
     // The broker that will be lost leads partition 0, follows 1, is the only replica of 2, and lacks 3.
-    await createAssigned(clients, led, [[lost, live], [live, lost], [lost], [live, other]]);
-    await createAssigned(clients, preferred, [[live, other]]);
-    await createAssigned(clients, moved, [[live]]);
-    await createAssigned(clients, deleted, [[live, lost]]);
-    const untouched = await storedPartition(zookeeper, led, 3);
+    await createTopicByZnode(clients, led, [[lost, live], [live, lost], [lost], [live, other]]);
+    await createTopicByZnode(clients, preferred, [[live, other]]);
+    await createTopicByZnode(clients, moved, [[live]]);
+    await createTopicByZnode(clients, deleted, [[live, lost]]);
+    const untouched = await readStateZnode(zookeeper, led, 3);
     const features = await zookeeper.get('/feature');
 
     await withoutController(clients, cluster.nodes);
@@ -72,14 +72,13 @@ export default defineCase({
     expect('FOV-005', request, elections).isAbsent().orStop();
     expect(
       'FOV-005',
-      (await storedPartition(zookeeper, preferred))?.leader,
+      (await readStateZnode(zookeeper, preferred))?.leader,
       'leader after the requested election',
       'cluster-state',
     ).equals(other);
-    expect('FOV-005', await inProgress(client, moved), 'replicas of the reassigned partition').equals([
-      live,
-      other,
-    ]);
+    expect('FOV-005', await listedReassignment(client, moved), 'replicas of the reassigned partition').equals(
+      [live, other],
+    );
     for (const parent of notifications) {
       const left = await client.eventually(
         async () => await zookeeper.children(parent),
@@ -93,7 +92,7 @@ export default defineCase({
       ['only replica', -1, [lost]],
     ] as const;
     for (const [partition, [role, leader, isr]] of wanted.entries()) {
-      const state = await eventualStored(
+      const state = await eventualStateZnode(
         clients,
         led,
         partition,
@@ -101,20 +100,20 @@ export default defineCase({
       );
       expect(
         'FOV-004',
-        [state?.leader, sorted(state?.isr ?? [])],
+        [state?.leader, sortedIds(state?.isr ?? [])],
         `leader and ISR after the loss of the ${role}`,
         'cluster-state',
       ).equals([leader, isr]);
     }
     expect(
       'FAI-001',
-      (await storedPartition(zookeeper, led, 0))?.leaderEpoch,
+      (await readStateZnode(zookeeper, led, 0))?.leaderEpoch,
       'leader epoch after the loss of the leader',
       'cluster-state',
     ).atLeast(1);
     expect(
       'FOV-004',
-      await storedPartition(zookeeper, led, 3),
+      await readStateZnode(zookeeper, led, 3),
       'state of a partition on live brokers',
       'cluster-state',
     ).equals(untouched);
@@ -125,36 +124,36 @@ export default defineCase({
     // The deletion must wait for the lost broker. The controller sends its requests in order, so the one for
     // a later topic shows that it has had time for the deletion.
     const later = topicName('later');
-    await createAssigned(clients, later, [[live]]);
+    await createTopicByZnode(clients, later, [[live]]);
     await fake.waitFor(promised('CTL-002', 'a request for a new topic'), (requests) =>
-      requests.flatMap(partitionsOf).some(({ topic }) => topic === later),
+      requests.flatMap(requestedPartitions).some(({ topic }) => topic === later),
     );
     const isThere = (await zookeeper.get(`/brokers/topics/${deleted}`)) !== undefined;
     expect('FOV-006', isThere, 'the deleted topic has its znode while a broker is lost').equals(true);
-    const returned = await joined(context, lost);
+    const returned = await joinFakeBroker(context, lost);
     expect(
       'FOV-006',
-      await isDeleted(client, [fake, returned], deleted),
+      await isTopicZnodeDeleted(client, [fake, returned], deleted),
       'it is deleted after the broker returns',
     ).equals(true);
-    const state = await eventualStored(clients, led, 2, ({ leader }) => leader === lost);
+    const state = await eventualStateZnode(clients, led, 2, ({ leader }) => leader === lost);
     expect('FOV-004', state?.leader, 'leader after the return of the only replica', 'cluster-state').equals(
       lost,
     );
 
     // Leave one request unanswered, so that the next is queued. A controller that resigns must drop it.
-    fake.answerTo = () => silence;
-    await createAssigned(clients, topicName('unanswered'), [[live]]);
+    fake.answerTo = () => noAnswer;
+    await createTopicByZnode(clients, topicName('unanswered'), [[live]]);
     await fake.waitFor(promised('CTL-002', 'a request for a new topic'), () => fake.waiting !== undefined);
     const queued = topicName('queued');
-    await createAssigned(clients, queued, [[live]]);
+    await createTopicByZnode(clients, queued, [[live]]);
     await withoutController(clients, cluster.nodes);
     // This is answered when the controller has resigned.
-    await inProgress(client, queued);
-    fake.answerTo = (request) => goodAnswer(request);
+    await listedReassignment(client, queued);
+    fake.answerTo = (request) => acceptingAnswer(request);
     if (fake.waiting !== undefined) await fake.answer(fake.waiting);
     await fake.serveFor(1_000);
-    const isSent = fake.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
+    const isSent = fake.requests.flatMap(requestedPartitions).some(({ topic }) => topic === queued);
     expect('CEL-010', isSent, 'a request that was waiting is sent after the resignation').equals(false);
 
     // A new controller writes /feature only if it is disabled (status 0).

@@ -4,10 +4,10 @@
  */
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, liveBrokersOf, requestedIndexes } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const follower = 901;
@@ -25,7 +25,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, follower], [node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, follower], [node]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const before = (await storedController(zookeeper))!;
 
@@ -41,18 +41,18 @@ export default defineCase({
     const seen = await fake.eventually(
       (requests) =>
         requests.some((request) => isAfter(request) && request.api === 'LeaderAndIsr') &&
-        requests.some((request) => isAfter(request) && indexesOf(request, topic).length === 2),
+        requests.some((request) => isAfter(request) && requestedIndexes(request, topic).length === 2),
     );
     const later = seen.filter(isAfter);
     expect('FOV-001', later[0]?.api, 'first request of the new controller').equals('UpdateMetadata').orStop();
     expect('FOV-001', liveBrokersOf(later[0]!), 'live brokers in it').equals(
-      sorted([...cluster.nodes, follower]),
+      sortedIds([...cluster.nodes, follower]),
     );
     const leaderAndIsr = later.find(isApi('LeaderAndIsr'));
-    expect('FOV-002', indexesOf(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([0]);
+    expect('FOV-002', requestedIndexes(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([0]);
     const complete = later
       .filter(isApi('UpdateMetadata'))
-      .some((request) => indexesOf(request, topic).length === 2);
+      .some((request) => requestedIndexes(request, topic).length === 2);
     expect('FOV-002', complete, 'UpdateMetadata has all partitions').equals(true);
   },
 });

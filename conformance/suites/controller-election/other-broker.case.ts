@@ -4,7 +4,7 @@
  */
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -33,7 +33,7 @@ export default defineCase({
       (await storedController(zookeeper))?.brokerId ?? untestable('the cluster has no controller');
     const connection = await client.connect(cluster.nodes.find((node) => node !== controller));
     const requests: Readonly<Record<string, Tree>> = {
-      CreateTopics: { topics: [aTopic(another)] },
+      CreateTopics: { topics: [newTopic(another)] },
       CreatePartitions: { topics: [{ name: topic, count: 2, assignments: null }] },
       DeleteTopics: { topicNames: [topic] },
       ElectLeaders: { electionType: 0, topicPartitions: [{ topic, partitions: [0] }] },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { errorOfCreation, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfCreation, eventualStateZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'controller-election/raised-epoch',
@@ -21,11 +21,11 @@ export default defineCase({
     const topic = topicName();
     await errorOfCreation(client, topic, [[node]]);
     // There is no state unless a controller with a higher epoch has taken over meanwhile.
-    const epoch = (await storedPartition(zookeeper, topic))?.controllerEpoch ?? -1;
+    const epoch = (await readStateZnode(zookeeper, topic))?.controllerEpoch ?? -1;
     expect('CEL-005', epoch, 'controller epoch in the state of a new partition').notEquals(before.epoch);
 
     await zookeeper.tryChange({ delete: '/controller' });
-    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
+    const after = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
     expect('CEL-005', after?.controllerEpoch, 'controller epoch in it after an election').atLeast(
       before.epoch + 2,
     );

@@ -6,9 +6,9 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 
 const added = 901;
 
@@ -25,8 +25,8 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, added);
     const { zookeeper } = fake;
     const [deleted, moved, created] = [topicName('deleted'), topicName('moved'), topicName('created')];
-    await createAssigned({ client, zookeeper }, deleted, [[node]]);
-    await createAssigned({ client, zookeeper }, moved, [[node]]);
+    await createTopicByZnode({ client, zookeeper }, deleted, [[node]]);
+    await createTopicByZnode({ client, zookeeper }, moved, [[node]]);
     const before = await storedController(zookeeper);
     await withoutController({ client, zookeeper }, cluster.nodes);
 
@@ -49,10 +49,15 @@ export default defineCase({
     const isAdded = ({ topic, isNew, addingReplicas }: ControlPartition): boolean =>
       topic === moved && isNew === true && String(addingReplicas) === String(added);
     const isBegun = (requests: readonly NodeRequest[]): boolean =>
-      requests.some((request) => partitionsOf(request).some(isAdded));
+      requests.some((request) => requestedPartitions(request).some(isAdded));
     const seen = await fake.eventually(isBegun);
     expect('FOV-003', isBegun(seen), 'the new replica gets LeaderAndIsr with is_new').equals(true);
-    const state = await eventualStored({ client, zookeeper }, created, 0, ({ leader }) => leader === node);
+    const state = await eventualStateZnode(
+      { client, zookeeper },
+      created,
+      0,
+      ({ leader }) => leader === node,
+    );
     expect('FOV-003', state?.leader, 'leader of the topic without a state', 'cluster-state').equals(node);
     expect('FOV-003', state?.controllerEpoch, 'controller epoch in it').equals(before!.epoch + 1);
     const left = await client.eventually(

@@ -5,12 +5,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { assigned, aTopic } from '../../testkit/admin/topics.ts';
-import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { assignedTopic, newTopic } from '../../testkit/admin/topics.ts';
+import { chooseRoles } from '../../testkit/cluster/held-followers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { listedBrokers, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { listedBrokers, partitionState, sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [serving, fenced, stopping] = [71, 72, 73];
@@ -33,7 +33,7 @@ export default defineCase({
     const leaving = await FakeBroker.join(context, stopping);
     const grown = topicName('grown');
     const notGrown = topicName('not-grown');
-    for (const topic of [grown, notGrown]) await createOn(context, topic, [stopping, serving]);
+    for (const topic of [grown, notGrown]) await createOnBrokers(context, topic, [stopping, serving]);
     await leaving.heartbeat({ wantShutDown: true });
 
     const create = async (topic: Tree): Promise<number> =>
@@ -49,11 +49,11 @@ export default defineCase({
       );
 
     // The controller places replicas on a fenced broker only if it must, and never on a stopping one.
-    const unfenced = sorted([...cluster.nodes, serving]);
-    await context.eachExample([unfenced, sorted([...unfenced, fenced])], async (wanted) => {
+    const unfenced = sortedIds([...cluster.nodes, serving]);
+    await context.eachExample([unfenced, sortedIds([...unfenced, fenced])], async (wanted) => {
       const topic = topicName(`of-${wanted.length}`);
       const errorCode = await create(
-        aTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
+        newTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
       );
       expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).isError('NONE');
       if (errorCode !== NONE) return;
@@ -61,14 +61,14 @@ export default defineCase({
         const { replicas, isr, leader } = await stateOf(topic, partition);
         expect(
           'TOP-050',
-          [sorted(replicas), isr, leader],
+          [sortedIds(replicas), isr, leader],
           'replicas, ISR and leader',
           'cluster-state',
         ).equals([wanted, unfenced, replicas[0]]);
       }
     });
     await independently(context, async () => {
-      const all = aTopic(topicName('all'), { replicationFactor: unfenced.length + 2 });
+      const all = newTopic(topicName('all'), { replicationFactor: unfenced.length + 2 });
       expect('TOP-050', await create(all), 'error code if the stopping broker is needed').isError(
         'INVALID_REPLICATION_FACTOR',
       );
@@ -78,13 +78,13 @@ export default defineCase({
     const refusals = [
       [
         'a topic on a fenced broker',
-        async () => await create(assigned(topicName('fenced'), [[0, [fenced]]])),
+        async () => await create(assignedTopic(topicName('fenced'), [[0, [fenced]]])),
       ],
       [
         'a topic on a stopping broker',
         async () =>
           await create(
-            assigned(topicName('stopping'), [
+            assignedTopic(topicName('stopping'), [
               [0, [serving]],
               [1, [stopping]],
             ]),
@@ -94,7 +94,7 @@ export default defineCase({
         'partitions of two sizes',
         async () =>
           await create(
-            assigned(topicName('two-sizes'), [
+            assignedTopic(topicName('two-sizes'), [
               [0, [serving]],
               [1, [serving, node]],
             ]),
@@ -108,7 +108,7 @@ export default defineCase({
 
     const manual = topicName('manual');
     const codes = [
-      await create(assigned(manual, [[0, [stopping, serving]]])),
+      await create(assignedTopic(manual, [[0, [stopping, serving]]])),
       await grow(grown, [fenced, serving]),
     ];
     expect('TOP-051', codes, 'error codes with one active broker', 'error').equals([NONE, NONE]).orStop();
@@ -121,7 +121,7 @@ export default defineCase({
       await broker.call('UnregisterBroker', { brokerId });
     }
     await broker.heartbeat({ wantFence: true });
-    expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker is active').isError(
+    expect('TOP-050', await create(newTopic(topicName('none'))), 'error code if no broker is active').isError(
       'INVALID_REPLICATION_FACTOR',
     );
   },
@@ -135,14 +135,14 @@ export default defineCase({
 
     async run(context) {
       const { client, cluster, expect, topicName } = context;
-      const [, , killed] = await rolesOf(context);
+      const [, , killed] = await chooseRoles(context);
       await cluster.stop(killed, 'kill');
       await client.waitFor(
         promised('REG-005', 'Metadata without the killed broker'),
         async () => await listedBrokers(client),
         (ids) => !ids.includes(killed),
       );
-      const topics = [aTopic(topicName(), { replicationFactor: cluster.nodes.length })];
+      const topics = [newTopic(topicName(), { replicationFactor: cluster.nodes.length })];
       const response = await client.call('CreateTopics', { topics, timeoutMs: 30_000 });
       expect('TOP-050', firstErrorIn(response), 'error code if the fenced broker is needed').isError('NONE');
     },

@@ -1,12 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
+import { assignedTopic, newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { validate, validation } from './validation.ts';
+import { sendValidateOnly, validateOnlyFields } from './validation.ts';
 
 /**
  * The most metadata records that one request may write. A topic, a partition and a configuration are one
@@ -21,11 +21,11 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
   const { client, expect, topicName } = context;
   // Besides these partitions, the two topics and the one partition of the small topic are three records.
   const topicsOf = (numPartitions: number): Tree[] => [
-    aTopic(topicName('large'), { numPartitions }),
-    aTopic(topicName('small')),
+    newTopic(topicName('large'), { numPartitions }),
+    newTopic(topicName('small')),
   ];
   await independently(context, async () => {
-    const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
+    const accepted = await sendCreateTopics(client, 5, topicsOf(mostRecords - 3), validateOnlyFields);
     expect(
       'TOP-048',
       accepted.map(({ errorCode }) => errorCode),
@@ -34,12 +34,12 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
     ).equals([NONE, NONE]);
   });
 
-  const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
+  const configured = newTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
   const onOneBroker = Array.from(
     { length: assignedPartitions },
     (_, at) => [at, [context.cluster.nodes[0]!]] as const,
   );
-  const invalid = aTopic(topicName('invalid'), { numPartitions: -5 });
+  const invalid = newTopic(topicName('invalid'), { numPartitions: -5 });
   const tooLarge: Readonly<Record<string, readonly Tree[]>> = {
     'one record too many': topicsOf(mostRecords - 2),
     'one record too many beside an invalid topic': [...topicsOf(mostRecords - 2), invalid],
@@ -48,17 +48,22 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
     'too many partitions beside an invalid topic': [...topicsOf(mostRecords), invalid],
     'too many assigned partitions beside an invalid topic': [
       topicsOf(mostRecords - assignedPartitions)[0]!,
-      assigned(topicName('assigned'), onOneBroker),
+      assignedTopic(topicName('assigned'), onOneBroker),
       configured,
       invalid,
     ],
   };
   await context.eachExample(Object.entries(tooLarge), async ([what, topics]) => {
-    const errorCodes = await validate(client, 'CreateTopics', 5, topics);
+    const errorCodes = await sendValidateOnly(client, 'CreateTopics', 5, topics);
     expect('TOP-048', errorCodes, `error codes for ${what}`, 'error').equals(topics.map(() => 44));
   });
   const growth = [{ name, count: 1 + mostRecords, assignments: null }];
-  const [errorCode] = await validate(client, 'CreatePartitions', client.version('CreatePartitions'), growth);
+  const [errorCode] = await sendValidateOnly(
+    client,
+    'CreatePartitions',
+    client.version('CreatePartitions'),
+    growth,
+  );
   expect('TOP-057', errorCode, `error code for ${mostRecords} further partitions`).isError('NONE');
 }
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/colliding-names',
@@ -13,11 +13,11 @@ export default defineCase({
     await client.createTopic(first);
     const second = topicName(String(axis.second));
     const wanted = first === second ? 'TOPIC_ALREADY_EXISTS' : 'INVALID_TOPIC_EXCEPTION';
-    const result = (await create(client, version, [aTopic(second)])).get(second);
+    const result = (await createTopics(client, version, [newTopic(second)])).get(second);
     expect('TOP-014', result?.errorCode, `error code of ${axis.second} when ${axis.first} exists`).isError(
       wanted,
     );
-    const apart = (await create(client, version, [aTopic(topicName('a-b'))], { validateOnly: true }))
+    const apart = (await createTopics(client, version, [newTopic(topicName('a-b'))], { validateOnly: true }))
       .values()
       .next();
     expect('TOP-014', apart.value?.errorCode, 'error code of a-b').isError('NONE');

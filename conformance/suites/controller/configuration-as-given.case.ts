@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, createResults } from '../../testkit/admin/topics.ts';
+import { newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const configs = [
@@ -15,7 +15,9 @@ export default defineCase({
   minEvidence: { values: configs.length },
 
   async run({ client, expect, evidence, axis, topicName }) {
-    const [result] = await createResults(client, Number(axis.version), [aTopic(topicName(), { configs })]);
+    const [result] = await sendCreateTopics(client, Number(axis.version), [
+      newTopic(topicName(), { configs }),
+    ]);
     expect('TOP-039', result?.errorCode, 'error code').isError('NONE').orStop();
     const values = new Map(((result?.configs ?? []) as readonly Tree[]).map((row) => [row.name, row.value]));
     for (const { name, value } of configs) {

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -15,8 +15,8 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis, topicName } = context;
     const name = topicName();
-    const topic = aTopic(name, { numPartitions: -1, replicationFactor: -1 });
-    const result = (await create(client, Number(axis.version), [topic])).get(name);
+    const topic = newTopic(name, { numPartitions: -1, replicationFactor: -1 });
+    const result = (await createTopics(client, Number(axis.version), [topic])).get(name);
     expect('TOP-019', result?.errorCode, 'error code').isError('NONE').orStop();
     const version = client.version('Metadata', 8);
     const answer = await metadataUntil(

@@ -1,8 +1,8 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { deleteByName, existing, waitForDeletion } from '../../testkit/admin/topics.ts';
+import { deleteTopics, existingTopics, waitForDeletion } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
 /**
@@ -22,11 +22,11 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
-    await client.store(name, 0, await aBatch(client));
+    await client.store(name, 0, await oneRecordBatch(client));
     const codes = async (): Promise<readonly unknown[]> =>
-      (await deleteByName(client, version, [name])).map((row) => row.errorCode);
+      (await deleteTopics(client, version, [name])).map((row) => row.errorCode);
     expect('TOP-010.1', await codes(), 'error codes of the deletion', 'error').equals([NONE]);
-    expect('TOP-010.2', await existing(client, [name], 0), 'topics of that name').equals([]);
+    expect('TOP-010.2', await existingTopics(client, [name], 0), 'topics of that name').equals([]);
 
     const untilError = async <Result extends { errorCode: number }>(send: () => Promise<Result>) =>
       await client.eventually(send, ({ errorCode }) => errorCode !== NONE, {
@@ -45,7 +45,7 @@ export default defineCase({
         expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
     };
     const produce = async (): Promise<void> => {
-      const written = await client.produce(name, 0, await aBatch(client));
+      const written = await client.produce(name, 0, await oneRecordBatch(client));
       expect('TOP-010.2', written.errorCode, 'error code of a Produce', ofPartition).notEquals(NONE);
     };
     const listOffsets = async (): Promise<void> => {

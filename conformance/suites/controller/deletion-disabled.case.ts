@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { deleteTopics, existingTopics } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/deletion-disabled',
@@ -13,7 +13,7 @@ export default defineCase({
     const version = Number(axis.version);
     const names = [topicName('one'), topicName('two')];
     for (const name of names) await client.createTopic(name);
-    const results = await deleteByName(client, version, names);
+    const results = await deleteTopics(client, version, names);
     for (const name of names) {
       const errorCode = results.find((result) => result.name === name)?.errorCode;
       expect('TOP-047', errorCode, 'error code').isError(
@@ -22,6 +22,6 @@ export default defineCase({
     }
     // A change that follows a deletion is applied after it.
     await client.createTopic(topicName('later'));
-    expect('TOP-047', await existing(client, names, names.length), 'topics afterwards').equals(names);
+    expect('TOP-047', await existingTopics(client, names, names.length), 'topics afterwards').equals(names);
   },
 });

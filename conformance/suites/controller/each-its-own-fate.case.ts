@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { aTopic, createResults, deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { deleteTopics, existingTopics, newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/each-its-own-fate',
@@ -15,18 +15,18 @@ export default defineCase({
     // the invalid topic fails, with INVALID_PARTITIONS (37) and then UNKNOWN_TOPIC_OR_PARTITION (3).
     const good = [topicName('a'), topicName('b')];
     const bad = topicName('c');
-    const asked = [aTopic(good[0]!), aTopic(bad, { numPartitions: 0 }), aTopic(good[1]!)];
-    const created = await createResults(client, Number(axis.create), asked);
+    const asked = [newTopic(good[0]!), newTopic(bad, { numPartitions: 0 }), newTopic(good[1]!)];
+    const created = await sendCreateTopics(client, Number(axis.create), asked);
     const codes = (rows: readonly { name: string | null; errorCode: number }[]): readonly unknown[] =>
       [...good, bad].map((name) => rows.filter((row) => row.name === name).map((row) => row.errorCode));
     if (created.every(({ errorCode }) => errorCode === NONE))
       untestable('the broker creates a topic without partitions (TOP-006)');
     expect('TOP-021', codes(created), 'error codes of CreateTopics', 'error').equals([[0], [0], [37]]);
-    expect('TOP-021', await existing(client, [...good, bad], 2), 'topics that exist').equals(good);
+    expect('TOP-021', await existingTopics(client, [...good, bad], 2), 'topics that exist').equals(good);
 
-    const deleted = await deleteByName(client, client.version('DeleteTopics'), [good[0]!, bad, good[1]!]);
+    const deleted = await deleteTopics(client, client.version('DeleteTopics'), [good[0]!, bad, good[1]!]);
     expect('TOP-021', codes(deleted), 'error codes of DeleteTopics', 'error').equals([[0], [0], [3]]);
-    expect('TOP-021', await existing(client, good, 0), 'remaining topics').equals([]);
+    expect('TOP-021', await existingTopics(client, good, 0), 'remaining topics').equals([]);
     evidence('results', created.length + deleted.length);
   },
 });

@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { ignoredSettingsText, treatmentOfSettings } from '../../testkit/admin/ignored-settings.ts';
-import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { createTopics, existingTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -63,7 +63,7 @@ export default defineCase({
     const createExisting = async (): Promise<void> => {
       const there = topicName();
       await client.createTopic(there);
-      const again = (await create(client, version, [aTopic(there)])).get(there);
+      const again = (await createTopics(client, version, [newTopic(there)])).get(there);
       expect('TOP-006', again?.errorCode, 'error code of an existing topic').isError('TOPIC_ALREADY_EXISTS');
       evidence('faults');
     };
@@ -76,10 +76,10 @@ export default defineCase({
       const results = await invalidRequest(
         'TOP-006',
         'CreateTopics',
-        create(
+        createTopics(
           client,
           version,
-          rows.map(({ name, fields }) => aTopic(name, fields)),
+          rows.map(({ name, fields }) => newTopic(name, fields)),
         ),
       );
       // A broker that ignores all topic settings accepts the invalid ones too. That is reported once, as
@@ -105,7 +105,7 @@ export default defineCase({
         if (alsoPermitted === undefined) answer.isError(error);
         else answer.isOneOfErrors([error, alsoPermitted], 'AMB-TOP-5');
       }
-      const made = await existing(
+      const made = await existingTopics(
         client,
         rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== NONE),
         0,

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { validate } from './validation.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import { sendValidateOnly } from './validation.ts';
 
 export default defineCase({
   id: 'controller/huge-partition-count',
@@ -10,8 +10,8 @@ export default defineCase({
   mayCrash: true,
 
   async run({ client, expect, topicName }) {
-    const topics = [aTopic(topicName(), { numPartitions: 2 ** 31 - 1 })];
-    const [errorCode] = await validate(client, 'CreateTopics', 5, topics);
+    const topics = [newTopic(topicName(), { numPartitions: 2 ** 31 - 1 })];
+    const [errorCode] = await sendValidateOnly(client, 'CreateTopics', 5, topics);
     expect('TOP-048', errorCode, 'error code for the largest number of partitions').isError(
       'POLICY_VIOLATION',
     );

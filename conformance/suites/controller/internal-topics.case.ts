@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, described, TOPIC } from '../../testkit/admin/configs.ts';
+import { BROKER, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -44,19 +44,20 @@ export default defineCase({
       (each) => topicNamed(each, name)?.errorCode === NONE,
     );
     const partitions = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
-    const wanted = (await described(client, BROKER, String(cluster.nodes[0]), [setting])).get(setting);
+    const wanted = (await describeConfigs(client, BROKER, String(cluster.nodes[0]), [setting])).get(setting);
     expect('TOP-037', partitions.length, `partitions of ${name}`).equals(Number(wanted?.value));
-    const policy = (await described(client, TOPIC, name, ['cleanup.policy'])).get('cleanup.policy');
+    const policy = (await describeConfigs(client, TOPIC, name, ['cleanup.policy'])).get('cleanup.policy');
     expect('TOP-037', policy?.value, `cleanup.policy of ${name}`).equals('compact');
     expect('META-033', topicNamed(answer, name)?.isInternal, `is_internal of ${name}`).equals(true);
 
-    const ofTopic = await described(client, TOPIC, name, Object.keys(configs[name]!));
+    const ofTopic = await describeConfigs(client, TOPIC, name, Object.keys(configs[name]!));
     await eachExample(Object.entries(configs[name]!), async ([key, from]) => {
       const value =
         typeof from === 'string'
           ? from
-          : (await described(client, BROKER, String(cluster.nodes[0]), [from.setting])).get(from.setting)
-              ?.value;
+          : (await describeConfigs(client, BROKER, String(cluster.nodes[0]), [from.setting])).get(
+              from.setting,
+            )?.value;
       const entry = ofTopic.get(key);
       expect('TOP-056', [entry?.value, entry?.configSource], `value and source of ${key}`).equals([
         value,

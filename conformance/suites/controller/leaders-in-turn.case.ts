@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** So many topics all begin at one of three brokers by chance only once in a billion runs. */
@@ -20,17 +20,17 @@ export default defineCase({
     const { nodes } = cluster;
     const names = Array.from({ length: topics }, (_, index) => topicName(`${index}`));
     const fields = { numPartitions: nodes.length, replicationFactor: 2 };
-    const wanted = names.map((name) => aTopic(name, fields));
+    const wanted = names.map((name) => newTopic(name, fields));
     const version = client.version('Metadata', 12);
     const results = await withAllBrokers(context, () =>
-      create(client, client.version('CreateTopics', 7), wanted),
+      createTopics(client, client.version('CreateTopics', 7), wanted),
     );
     const firstBrokers = new Set<number>();
     for (const name of names) {
       expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
       const rows = await client.eventually(
         async () => {
-          const body = await client.call('Metadata', version, byName(version, [name]));
+          const body = await client.call('Metadata', version, metadataRequest(version, [name]));
           return (topicNamed(body, name)?.partitions ?? []) as readonly Tree[];
         },
         ({ length }) => length === nodes.length,

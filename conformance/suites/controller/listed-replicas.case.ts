@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
@@ -11,7 +11,7 @@ export default defineCase({
 
   async run({ client, expect, topicName, untestable }) {
     const name = topicName();
-    const result = (await create(client, client.version('CreateTopics'), [aTopic(name)])).get(name);
+    const result = (await createTopics(client, client.version('CreateTopics'), [newTopic(name)])).get(name);
     const factor = Number(result?.replicationFactor ?? -1);
     if (factor < 1) untestable('the CreateTopics response has no replication factor');
     const { replicas } = await untilPartition(client, name, ({ leader }) => leader !== -1);

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
-import { existing, waitForDeletion } from '../../testkit/admin/topics.ts';
-import { deleteAtLeader, readUpTo, untilAllInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { existingTopics, waitForDeletion } from '../../testkit/admin/topics.ts';
+import { deleteAtLeader, readUpTo, recordValues, untilAllInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** A use of a topic for which brokers keep state beside its records. */
 interface Use {
@@ -43,7 +43,7 @@ async function expectFreshAfter(context: CaseContext, { what, apply }: Use, topi
   const on = (replicas: readonly number[]) => (replicas.length > 1 ? { replicas } : {});
 
   await client.createTopic(topic, on(nodes));
-  await client.store(topic, 0, await aBatch(client, 'old'));
+  await client.store(topic, 0, await oneRecordBatch(client, 'old'));
   await apply(context, topic);
   await client.deleteTopic(topic);
   await waitForDeletion(client, topic);
@@ -52,14 +52,14 @@ async function expectFreshAfter(context: CaseContext, { what, apply }: Use, topi
     await client.createTopic(topic, on(nodes.toReversed()));
   } catch (error) {
     // A topic without a leader makes other cases inconclusive, but here it is a violation.
-    if ((await existing(client, [topic], 1)).length > 0) await untilServed(client, topic);
+    if ((await existingTopics(client, [topic], 1)).length > 0) await untilServed(client, topic);
     throw error;
   }
-  const { baseOffset } = await client.store(topic, 0, await aBatch(client, 'new'));
+  const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client, 'new'));
   expect('TOP-007', baseOffset, `first offset of a topic that was deleted after ${what}`, 'offset').equals(
     0n,
   );
-  const values = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+  const values = recordValues(await readUpTo(client, topic, baseOffset + 1n));
   expect('TOP-023.1', values, `records of a topic that was deleted after ${what}`, 'records').equals(['new']);
 }
 

@@ -5,7 +5,7 @@ import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'controller/made-again',
@@ -20,7 +20,7 @@ export default defineCase({
     await client.createTopic(name);
     const oldId = await client.topicId(name);
     for (let i = 0; i < 3; i++) {
-      await client.store(name, 0, await aBatch(client));
+      await client.store(name, 0, await oneRecordBatch(client));
       evidence('recordsAcknowledged');
     }
     await client.deleteTopic(name);

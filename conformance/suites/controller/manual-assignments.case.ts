@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { assigned, createResults } from '../../testkit/admin/topics.ts';
+import { assignedTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** A manual assignment: each partition with its brokers. */
@@ -44,8 +44,8 @@ export default defineCase({
     const { brokers } = await client.call('Metadata', client.version('Metadata', 8), { topics: [] });
     const broker = brokers[0]?.nodeId as number;
     const { error, plan, fields } = plans[String(axis.plan)]!;
-    const topic = assigned(topicName(), plan(broker), fields);
-    const [result] = await createResults(client, Number(axis.version), [topic]);
+    const topic = assignedTopic(topicName(), plan(broker), fields);
+    const [result] = await sendCreateTopics(client, Number(axis.version), [topic]);
     expect('TOP-016', result?.errorCode, `error code for ${axis.plan}`).isError(error);
   },
 });

@@ -5,7 +5,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const count = 8;
@@ -54,7 +54,7 @@ export default defineCase({
       const topicOf = (at: number): number => (deletes(at) ? at : round * count + at);
       for (const [at, connection] of connections.entries())
         await send(context, connection, nameOf(topicOf(at)), deletes(at));
-      const { errorCode } = await client.produce(written, 0, await aBatch(client));
+      const { errorCode } = await client.produce(written, 0, await oneRecordBatch(client));
       expect('TOP-059', errorCode, 'error code of a Produce to another topic').isError('NONE');
       for (const [at, connection] of connections.entries()) {
         const api = deletes(at) ? 'DeleteTopics' : 'CreateTopics';

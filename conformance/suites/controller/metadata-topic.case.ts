@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create, needsKRaft } from '../../testkit/admin/topics.ts';
+import { createTopics, needsKRaft, newTopic } from '../../testkit/admin/topics.ts';
 import { metadataTopic } from '../../testkit/cluster/controllers.ts';
 
 export default defineCase({
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect }) {
     needsKRaft(client);
     // A broker with this bug is not asked to create the topic, which would damage its metadata log.
-    const results = await create(client, client.version('CreateTopics'), [aTopic(metadataTopic)], {
+    const results = await createTopics(client, client.version('CreateTopics'), [newTopic(metadataTopic)], {
       validateOnly: true,
     });
     expect('TOP-046', results.get(metadataTopic)?.errorCode, 'error code with validate_only').isOneOfErrors([

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { grow, grown } from '../../testkit/admin/create-partitions.ts';
+import { createPartitions, untilPartitionCount } from '../../testkit/admin/create-partitions.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -15,11 +15,11 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName, canCheck }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 2, recordsEach: 2 });
-    const before = await grown(client, topic, 1);
-    const codes = await grow(client, [[topic, 3]], { version: Number(axis.version) });
+    await fillPartition(client, topic, { batches: 2, recordsEach: 2 });
+    const before = await untilPartitionCount(client, topic, 1);
+    const codes = await createPartitions(client, [[topic, 3]], { version: Number(axis.version) });
     expect('TOP-030.1', codes.get(topic), 'error code').isError('NONE').orStop();
-    const after = await grown(client, topic, 3);
+    const after = await untilPartitionCount(client, topic, 3);
     const rows = (after?.partitions ?? []) as readonly Tree[];
     const numbers = rows.map((row) => Number(row.partitionIndex)).sort((a, b) => a - b);
     expect('TOP-030.1', numbers, 'partitions').equals([0, 1, 2]);

@@ -3,7 +3,7 @@ import {
   TOPIC_ALREADY_EXISTS,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { aTopic, create, waitForDeletion } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic, waitForDeletion } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/name-of-a-deleted-topic',
@@ -20,7 +20,8 @@ export default defineCase({
 
     // In ZooKeeper mode the name is taken until all replicas are deleted.
     const errorCode = await client.eventually(
-      async () => (await create(client, client.version('CreateTopics'), [aTopic(next)])).get(next)?.errorCode,
+      async () =>
+        (await createTopics(client, client.version('CreateTopics'), [newTopic(next)])).get(next)?.errorCode,
       (code) => code !== TOPIC_ALREADY_EXISTS && code !== INVALID_TOPIC_EXCEPTION,
     );
     expect('TOP-045', errorCode, `error code of CreateTopics for ${axis.next} after a.b was deleted`).isError(

@@ -1,7 +1,7 @@
 import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { aTopic, createResults, existing } from '../../testkit/admin/topics.ts';
+import { existingTopics, newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/name-twice',
@@ -14,11 +14,11 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     const twice = topicName('twice');
     const once = topicName('once');
-    const asked = [aTopic(twice), aTopic(once), aTopic(twice, { numPartitions: 2 })];
+    const asked = [newTopic(twice), newTopic(once), newTopic(twice, { numPartitions: 2 })];
     const results = await invalidRequest(
       'TOP-017',
       'CreateTopics',
-      createResults(client, Number(axis.version), asked),
+      sendCreateTopics(client, Number(axis.version), asked),
     );
     const ofTwice = results.filter((result) => result.name === twice);
     const codes = new Set(ofTwice.map((result) => result.errorCode));
@@ -33,7 +33,7 @@ export default defineCase({
       'error',
     ).equals([NONE]);
     evidence('results', results.length);
-    const created = await existing(
+    const created = await existingTopics(
       client,
       [twice, once],
       results.filter(({ errorCode }) => errorCode === NONE).length,

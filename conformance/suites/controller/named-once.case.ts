@@ -1,6 +1,6 @@
 import { INVALID_REQUEST } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { existingTopics } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const ways = ['name and id', 'neither', 'a name twice', 'an id twice', 'an id and its name'];
@@ -31,6 +31,6 @@ export default defineCase({
     const codes = answer.responses.map((row) => row.errorCode);
     expect('TOP-022', codes, `error codes for ${axis.way}`, 'error').equals([INVALID_REQUEST]);
     await client.sleep(100);
-    expect('TOP-022', await existing(client, [name], 1), 'the topic afterwards').equals([name]);
+    expect('TOP-022', await existingTopics(client, [name], 1), 'the topic afterwards').equals([name]);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { existingTopics } from '../../testkit/admin/topics.ts';
 
 const [noId, unusedId] = ['AAAAAAAAAAAAAAAAAAAAAA', 'AAAAAAAAAAAAAAAAAAAnEA'];
 
@@ -43,7 +43,7 @@ export default defineCase({
     ];
     expect('TOP-055', results.sort(), 'name, id and error code of each result').equals(wanted.sort());
     const all = [named, byId, alsoById, nameTwice, idTwice].map(({ name }) => name);
-    expect('TOP-055', await existing(client, all, 2), 'remaining topics').equals([
+    expect('TOP-055', await existingTopics(client, all, 2), 'remaining topics').equals([
       nameTwice.name,
       idTwice.name,
     ]);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { unusualFile } from '../../testkit/admin/configs.ts';
-import { aTopic, createResults } from '../../testkit/admin/topics.ts';
+import { unusualBrokerSettings } from '../../testkit/admin/configs.ts';
+import { newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/no-default-replicas',
@@ -8,11 +8,11 @@ export default defineCase({
   checks: ['TOP-038'],
   axes: { version: { api: 'CreateTopics', from: 4 } },
   needs: ['config'],
-  config: unusualFile,
+  config: unusualBrokerSettings,
 
   async run({ client, expect, axis, topicName }) {
-    const topic = aTopic(topicName(), { replicationFactor: -1 });
-    const [result] = await createResults(client, Number(axis.version), [topic]);
+    const topic = newTopic(topicName(), { replicationFactor: -1 });
+    const [result] = await sendCreateTopics(client, Number(axis.version), [topic]);
     expect('TOP-038', result?.errorCode, 'error code').isError('INVALID_REPLICATION_FACTOR');
     await client.expectAlive();
   },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
+import { assignedTopic, newTopic, sendCreateTopics } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const bad = { configs: [{ name: 'no.such.config', value: '1' }] };
@@ -9,31 +9,31 @@ const holed = [[1, [1]]] as const;
 const pairs: Readonly<Record<string, { error: string; topic: (name: string) => Tree }>> = {
   'name before configuration': {
     error: 'INVALID_TOPIC_EXCEPTION',
-    topic: (name) => aTopic(`${name} b`, { ...bad, numPartitions: 0 }),
+    topic: (name) => newTopic(`${name} b`, { ...bad, numPartitions: 0 }),
   },
   'existing before configuration': {
     error: 'TOPIC_ALREADY_EXISTS',
-    topic: (name) => aTopic(name, { ...bad, numPartitions: 0 }),
+    topic: (name) => newTopic(name, { ...bad, numPartitions: 0 }),
   },
   'configuration before counts beside an assignment': {
     error: 'INVALID_CONFIG',
-    topic: (name) => assigned(`${name}-n`, holed, { ...bad, numPartitions: 3 }),
+    topic: (name) => assignedTopic(`${name}-n`, holed, { ...bad, numPartitions: 3 }),
   },
   'configuration before replication factor': {
     error: 'INVALID_CONFIG',
-    topic: (name) => aTopic(`${name}-n`, { ...bad, numPartitions: 0, replicationFactor: 0 }),
+    topic: (name) => newTopic(`${name}-n`, { ...bad, numPartitions: 0, replicationFactor: 0 }),
   },
   'counts beside an assignment before its shape': {
     error: 'INVALID_REQUEST',
-    topic: (name) => assigned(`${name}-n`, holed, { numPartitions: 3 }),
+    topic: (name) => assignedTopic(`${name}-n`, holed, { numPartitions: 3 }),
   },
   'replication factor before partitions': {
     error: 'INVALID_REPLICATION_FACTOR',
-    topic: (name) => aTopic(`${name}-n`, { numPartitions: 0, replicationFactor: 0 }),
+    topic: (name) => newTopic(`${name}-n`, { numPartitions: 0, replicationFactor: 0 }),
   },
   'partitions before too many replicas': {
     error: 'INVALID_PARTITIONS',
-    topic: (name) => aTopic(`${name}-n`, { numPartitions: 0, replicationFactor: 1_000 }),
+    topic: (name) => newTopic(`${name}-n`, { numPartitions: 0, replicationFactor: 1_000 }),
   },
 };
 
@@ -49,7 +49,7 @@ export default defineCase({
     await client.createTopic(there);
     const { error, topic } = pairs[String(axis.pair)]!;
     topicName('n'); // Most pairs use this name, so it is deleted if the broker wrongly creates it.
-    const [result] = await createResults(client, client.version('CreateTopics'), [topic(there)]);
+    const [result] = await sendCreateTopics(client, client.version('CreateTopics'), [topic(there)]);
     expect('TOP-015', result?.errorCode, String(axis.pair)).isError(error);
   },
 });

@@ -1,6 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
+import {
+  createPartitions,
+  partitionCountOf,
+  untilPartitionCount,
+} from '../../testkit/admin/create-partitions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -18,7 +22,7 @@ export default defineCase({
     const unknown = node + 1_000;
     await client.createTopic(topic, { partitions: 2 });
     const replicasOf = async (count: number): Promise<unknown[]> =>
-      (((await grown(client, topic, count))?.partitions ?? []) as readonly Tree[])
+      (((await untilPartitionCount(client, topic, count))?.partitions ?? []) as readonly Tree[])
         .toSorted((a, b) => Number(a.partitionIndex) - Number(b.partitionIndex))
         .map((row) => row.replicaNodes);
     let before = await replicasOf(2);
@@ -34,7 +38,7 @@ export default defineCase({
       const codes = await invalidRequest(
         'TOP-031',
         'CreatePartitions',
-        grow(client, [[topic, count, assignments]], { version }),
+        createPartitions(client, [[topic, count, assignments]], { version }),
       );
       expect('TOP-031', codes.get(topic), what).isError('INVALID_REPLICA_ASSIGNMENT');
       evidence('refused');
@@ -47,15 +51,17 @@ export default defineCase({
     const both = await invalidRequest(
       'TOP-032',
       'CreatePartitions',
-      grow(client, [[topic, 2, [[unknown], []]]], { version }),
+      createPartitions(client, [[topic, 2, [[unknown], []]]], { version }),
     );
     expect('TOP-032', both.get(topic), 'no increase, and bad assignments').isError('INVALID_PARTITIONS');
     evidence('refused');
-    expect('TOP-031.1', await partitionsOf(client, topic), 'partitions after the rejected requests').equals(
-      2,
-    );
+    expect(
+      'TOP-031.1',
+      await partitionCountOf(client, topic),
+      'partitions after the rejected requests',
+    ).equals(2);
 
-    const fitting = await grow(client, [[topic, 4, [[node], [node]]]], { version });
+    const fitting = await createPartitions(client, [[topic, 4, [[node], [node]]]], { version });
     expect('TOP-031.2', fitting.get(topic), 'a valid assignment').isError('NONE').orStop();
     expect('TOP-031.2', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
     await client.expectAlive();

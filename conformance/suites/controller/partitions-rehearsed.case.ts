@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { grow, partitionsOf } from '../../testkit/admin/create-partitions.ts';
+import { createPartitions, partitionCountOf } from '../../testkit/admin/create-partitions.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 export default defineCase({
@@ -22,12 +22,12 @@ export default defineCase({
         [same, 1],
         [none, 2],
       ] as const;
-      const codes = await grow(client, increases, { version, validateOnly: true });
+      const codes = await createPartitions(client, increases, { version, validateOnly: true });
       expect('TOP-033', codes.get(sound), 'a valid increase').isError('NONE');
       evidence('verdicts', codes.size);
       await client.sleep(300);
-      expect('TOP-033', await partitionsOf(client, sound), 'partitions after validate_only').equals(1);
-      const real = await grow(client, increases, { version });
+      expect('TOP-033', await partitionCountOf(client, sound), 'partitions after validate_only').equals(1);
+      const real = await createPartitions(client, increases, { version });
       expect('TOP-033', Object.fromEntries(codes), 'error codes with validate_only', 'error').equals(
         Object.fromEntries(real),
       );
@@ -37,14 +37,14 @@ export default defineCase({
       await eachExample([0, -1], async (timeoutMs) => {
         const late = topicName(`late${timeoutMs}`);
         await client.createTopic(late);
-        const expired = await grow(client, [[late, 2]], { version, timeoutMs });
+        const expired = await createPartitions(client, [[late, 2]], { version, timeoutMs });
         expect('TOP-035', expired.get(late), `timeout ${timeoutMs}`).isError('REQUEST_TIMED_OUT');
         evidence('verdicts');
         expiredTopics.push(late);
       });
       await client.sleep(300);
       for (const late of expiredTopics)
-        expect('TOP-035', await partitionsOf(client, late), 'partitions after the timeout').equals(1);
+        expect('TOP-035', await partitionCountOf(client, late), 'partitions after the timeout').equals(1);
     };
     await independently(context, validate, expire);
     await client.expectAlive();

@@ -1,7 +1,7 @@
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { brokersOf, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 /** Any further broker is in rack a. */
@@ -32,8 +32,8 @@ export default defineCase({
     );
     const rackOf = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
     const place = async (name: string, replicationFactor: number) => {
-      const topic = aTopic(name, { numPartitions: partitions, replicationFactor });
-      const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
+      const topic = newTopic(name, { numPartitions: partitions, replicationFactor });
+      const result = (await createTopics(client, client.version('CreateTopics', 7), [topic])).get(name);
       expect('TOP-042', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
       return await client.eventually(
         async () => topicNamed(await metadata([name]), name)?.partitions ?? [],

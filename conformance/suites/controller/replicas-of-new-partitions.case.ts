@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { grow, grown } from '../../testkit/admin/create-partitions.ts';
-import { assigned, create } from '../../testkit/admin/topics.ts';
+import { createPartitions, untilPartitionCount } from '../../testkit/admin/create-partitions.ts';
+import { assignedTopic, createTopics } from '../../testkit/admin/topics.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, cluster, expect, untestable } = context;
     const [a, b, c] = cluster.nodes as [number, number, number];
     const replicasOf = async (name: string, count: number): Promise<(readonly number[])[]> => {
-      const rows = ((await grown(client, name, count))?.partitions ?? []) as readonly Tree[];
+      const rows = ((await untilPartitionCount(client, name, count))?.partitions ?? []) as readonly Tree[];
       return [...rows]
         .sort((one, other) => Number(one.partitionIndex) - Number(other.partitionIndex))
         .map((row) => row.replicaNodes as readonly number[]);
@@ -29,11 +29,11 @@ export default defineCase({
       [b, a],
     ];
     const createAssigned = async (name: string): Promise<string> => {
-      const topic = assigned(
+      const topic = assignedTopic(
         name,
         [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
       );
-      const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
+      const result = (await createTopics(client, client.version('CreateTopics', 7), [topic])).get(name);
       expect('TOP-053.1', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
       if (context.canCheck({ CreateTopics: 5 }))
         expect(
@@ -52,7 +52,7 @@ export default defineCase({
       const codes = await invalidRequest(
         'TOP-031',
         'CreatePartitions',
-        grow(client, [[topic, 5, [[c, b], wrong]]]),
+        createPartitions(client, [[topic, 5, [[c, b], wrong]]]),
       );
       expect('TOP-031', codes.get(topic), `error code for a partition with ${wrong.length} replicas`).isError(
         'INVALID_REPLICA_ASSIGNMENT',
@@ -66,7 +66,7 @@ export default defineCase({
     ];
     expect(
       'TOP-053.1',
-      (await grow(client, [[name, 5, further]])).get(name),
+      (await createPartitions(client, [[name, 5, further]])).get(name),
       'error code of CreatePartitions',
     )
       .isError('NONE')
@@ -76,7 +76,11 @@ export default defineCase({
       ...further,
     ]);
 
-    expect('TOP-054', (await grow(client, [[name, 9]])).get(name), 'error code without assignments')
+    expect(
+      'TOP-054',
+      (await createPartitions(client, [[name, 9]])).get(name),
+      'error code without assignments',
+    )
       .isError('NONE')
       .orStop();
     expect(

@@ -1,7 +1,7 @@
 import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { aTopic, create, deleteByName } from '../../testkit/admin/topics.ts';
+import { createTopics, deleteTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 const refused = ['', '.', '..', 'a b', 'a/b', 'a\\b', 'a:b', 'a\u0000b', 'ü', 'x'.repeat(250)];
@@ -23,10 +23,10 @@ export default defineCase({
       const results = await invalidRequest(
         'TOP-001',
         'CreateTopics',
-        create(
+        createTopics(
           client,
           version,
-          refused.map((name) => aTopic(name)),
+          refused.map((name) => newTopic(name)),
         ),
       );
       for (const name of refused) {
@@ -49,10 +49,10 @@ export default defineCase({
       // The topics are really created if they can be deleted. Version 0 has no validate_only.
       const validateOnly = version >= 1 && !client.versions('DeleteTopics');
       if (!validateOnly) toDelete.push(long, odd);
-      const made = await create(
+      const made = await createTopics(
         client,
         version,
-        [aTopic(long), aTopic(odd)],
+        [newTopic(long), newTopic(odd)],
         validateOnly ? { validateOnly } : {},
       );
       for (const name of [long, odd]) {
@@ -67,7 +67,7 @@ export default defineCase({
     await independently(context, createInvalid, createValid);
 
     if (toDelete.length > 0 && client.versions('DeleteTopics'))
-      await deleteByName(client, client.version('DeleteTopics'), toDelete);
+      await deleteTopics(client, client.version('DeleteTopics'), toDelete);
     await client.expectAlive();
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { assigned, createResults, needsKRaft } from '../../testkit/admin/topics.ts';
+import { assignedTopic, needsKRaft, sendCreateTopics } from '../../testkit/admin/topics.ts';
 
 type Plan = readonly (readonly [partition: number, brokers: readonly number[]])[];
 
@@ -20,8 +20,8 @@ export default defineCase({
 
   async run({ client, cluster, expect, axis, topicName }) {
     needsKRaft(client); // AMB-TOP-4
-    const topic = assigned(topicName(), plans[String(axis.plan)]!(cluster.nodes[0]!));
-    const [result] = await createResults(client, Number(axis.version), [topic]);
+    const topic = assignedTopic(topicName(), plans[String(axis.plan)]!(cluster.nodes[0]!));
+    const [result] = await sendCreateTopics(client, Number(axis.version), [topic]);
     expect('TOP-040', result?.errorCode, `error code for ${axis.plan}`).isError('INVALID_REPLICA_ASSIGNMENT');
   },
 });

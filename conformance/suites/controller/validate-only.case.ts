@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { createTopics, existingTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { requireSettled } from '../../testkit/cluster/expected-response.ts';
 
 export default defineCase({
@@ -15,16 +15,24 @@ export default defineCase({
     const sound = topicName('sound');
     const unsound = topicName('unsound');
     await client.createTopic(there);
-    const asked = [aTopic(there), aTopic(sound, { numPartitions: 5 }), aTopic(unsound, { numPartitions: 0 })];
-    const results = await create(client, version, asked, { validateOnly: true });
+    const asked = [
+      newTopic(there),
+      newTopic(sound, { numPartitions: 5 }),
+      newTopic(unsound, { numPartitions: 0 }),
+    ];
+    const results = await createTopics(client, version, asked, { validateOnly: true });
     expect('TOP-018', results.get(sound)?.errorCode, 'a valid topic').isError('NONE');
     if (version >= 5)
       expect('TOP-018', results.get(sound)?.numPartitions, 'its number of partitions').equals(5);
     await client.sleep(200);
-    expect('TOP-018', await existing(client, [sound, unsound], 0), 'topics that exist afterwards').equals([]);
+    expect(
+      'TOP-018',
+      await existingTopics(client, [sound, unsound], 0),
+      'topics that exist afterwards',
+    ).equals([]);
     const codesOf = (rows: typeof results): readonly unknown[] =>
       [there, sound, unsound].map((name) => rows.get(name)?.errorCode);
-    const real = await create(client, version, asked);
+    const real = await createTopics(client, version, asked);
     requireSettled('CreateTopics', [...real.values()]);
     expect('TOP-018', codesOf(results), 'error codes with validate_only', 'error').equals(codesOf(real));
     const sizesOf = (rows: typeof results): readonly unknown[] => {

@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { requireSettings } from '../../testkit/admin/configs.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -20,7 +20,9 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName();
     const configs = [{ name: 'retention.ms', value: '123456789' }];
-    const result = (await create(client, version, [aTopic(name, { numPartitions: 2, configs })])).get(name);
+    const result = (await createTopics(client, version, [newTopic(name, { numPartitions: 2, configs })])).get(
+      name,
+    );
     expect('TOP-020', result?.errorCode, 'error code').isError('NONE').orStop();
     const metadata = client.version('Metadata', 12);
     const whole = (body: MetadataResponse): boolean => {

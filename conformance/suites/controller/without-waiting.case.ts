@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import { metadataWithoutCreation, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -20,13 +20,13 @@ export default defineCase({
     const version = client.version('Metadata', 12);
     const partitions = async (): Promise<number> => {
       const topic = topicNamed(
-        await client.call('Metadata', version, withoutCreation(client, version, [name])),
+        await client.call('Metadata', version, metadataWithoutCreation(client, version, [name])),
         name,
       );
       return asList(topic?.partitions).length;
     };
     const changes: readonly (readonly [api: string, body: Tree, partitions: number])[] = [
-      ['CreateTopics', { topics: [aTopic(name)] }, 1],
+      ['CreateTopics', { topics: [newTopic(name)] }, 1],
       ['CreatePartitions', { topics: [{ name, count: 2, assignments: null }] }, 2],
       ['DeleteTopics', { topicNames: [name] }, 0],
     ];

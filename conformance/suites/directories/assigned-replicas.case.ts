@@ -7,7 +7,7 @@ import {
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition, partitionState } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 type Assignment = readonly [
   what: string,
@@ -38,7 +38,7 @@ export default defineCase({
     await broker.untilUnfenced();
     const create = async (label: string, replicas = [broker.id, other.id]) => {
       const name = topicName(label);
-      await createOn(context, name, replicas);
+      await createOnBrokers(context, name, replicas);
       return { name, id: await client.topicId(name) };
     };
     const [early, late, spared] = [await create('early'), await create('late'), await create('spared')];

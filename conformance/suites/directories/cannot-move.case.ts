@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { atLeaderOf, describe, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { atLeaderOf, describeLogDirs, moveToLogDir, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { served, writtenTopic } from '../../testkit/records/log-contents.ts';
+import { createWithFourRecords, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/cannot-move',
@@ -15,10 +15,10 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis, untestable } = context;
     const version = Number(axis.version);
-    const { topic, before } = await writtenTopic(context);
+    const { topic, before } = await createWithFourRecords(context);
     const broker = await atLeaderOf(client, topic);
     const places = async (): Promise<string[]> =>
-      (await describe(broker, [{ topic, partitions: [0] }]))
+      (await describeLogDirs(broker, [{ topic, partitions: [0] }]))
         .filter(({ replicas }) => replicas.length > 0)
         .map((one) => one.path);
     const path = (await places())[0] ?? untestable(`no log directory lists ${topic}-0`);
@@ -27,7 +27,7 @@ export default defineCase({
       const strange = await invalidRequest(
         'DIR-015',
         'AlterReplicaLogDirs',
-        move(broker, `${path}-that-is-not-there`, topic, [0], version),
+        moveToLogDir(broker, `${path}-that-is-not-there`, topic, [0], version),
       );
       expect('DIR-015', strange.get(0), 'error code for an invalid path').isError('LOG_DIR_NOT_FOUND');
     };
@@ -35,7 +35,7 @@ export default defineCase({
       const missing = await invalidRequest(
         'DIR-015',
         'AlterReplicaLogDirs',
-        move(broker, path, topic, [0, 7], version),
+        moveToLogDir(broker, path, topic, [0, 7], version),
       );
       expect('DIR-015.2', missing.get(0), 'error code for the current directory').isError('NONE');
       expect('DIR-015', missing.get(7), 'error code for a partition that does not exist').isError(
@@ -44,6 +44,6 @@ export default defineCase({
     };
     await independently(context, moveToInvalidPath, moveMissingPartition);
     expect('DIR-015.2', await places(), 'directories of the partition').equals([path]);
-    expect('DIR-015.2', await served(context, topic), 'records').equals(before);
+    expect('DIR-015.2', await readAllRecords(context, topic), 'records').equals(before);
   },
 });

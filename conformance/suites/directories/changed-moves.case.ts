@@ -1,19 +1,25 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
+import {
+  BROKER,
+  changeConfigs,
+  DELETE,
+  setBrokerConfigs,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
-  anotherThan,
   directoryNumber,
   expectMoved,
-  move,
-  placeOf,
-  placesOf,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
+  replicaDirectories,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { expectInspected, inspectedRequirements } from '../../testkit/files/inspected.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
-import { expectLeader } from '../../testkit/records/derived-state.ts';
+import { expectLeaderState } from '../../testkit/records/derived-state.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
 
@@ -46,15 +52,15 @@ async function createLog(
   });
   const log = script === '' ? [] : await writeScript(context, topic, script);
   await deleteRecords(context.client, topic, logStartOffset);
-  const from = (await placeOf(context, topic)).path;
-  return { topic, from, to: await anotherThan(context, from), log, logStartOffset };
+  const from = (await logDirOf(context, topic)).path;
+  return { topic, from, to: await otherLogDir(context, from), log, logStartOffset };
 }
 
 /** Asks for the move, and returns the directories of the partition. */
 async function requestMove(context: CaseContext, { topic, to }: Moving): Promise<string[]> {
-  const codes = await move(context.client, to, topic, [0]);
+  const codes = await moveToLogDir(context.client, to, topic, [0]);
   context.expect('DIR-024', codes.get(0), `error code of the move of ${topic}`).isError('NONE').orStop();
-  return await placesOf(context, topic);
+  return await replicaDirectories(context, topic);
 }
 
 /**
@@ -81,7 +87,7 @@ async function interfere(context: CaseContext): Promise<Moving[]> {
   await expectMoved(context, 'DIR-024', cancelled.from, cancelled.topic);
 
   const [redirected] = await begun('redirected', plain);
-  redirected.to = await anotherThan(context, redirected.from, [directoryNumber(redirected.to)]);
+  redirected.to = await otherLogDir(context, redirected.from, [directoryNumber(redirected.to)]);
   await requestMove(context, redirected);
 
   const [overtaken] = await begun('overtaken', plain);
@@ -91,7 +97,7 @@ async function interfere(context: CaseContext): Promise<Moving[]> {
   const [deleted] = await begun('deleted', plain);
   await client.deleteTopic(deleted.topic);
   const left = await client.eventually(
-    async () => await placesOf(context, deleted.topic),
+    async () => await replicaDirectories(context, deleted.topic),
     ({ length }) => length === 0,
   );
   expect('DIR-024', left, 'directories of a topic that was deleted during its move').equals([]);
@@ -103,7 +109,7 @@ async function expectStates(context: CaseContext, all: readonly Moving[], when: 
   await context.eachRequiredExample(all, async ({ topic, log, logStartOffset, to }) => {
     await untilServed(context.client, topic);
     await expectMoved(context, 'DIR-024', to, topic);
-    await expectLeader(context, 'DIR-024', {
+    await expectLeaderState(context, 'DIR-024', {
       topic,
       log,
       logStartOffset,
@@ -116,7 +122,7 @@ async function expectStates(context: CaseContext, all: readonly Moving[], when: 
 export default defineCase({
   id: 'directories/changed-moves',
   why: 'A move takes hours. Meanwhile clients write and delete, operators change their plans, and brokers restart.',
-  checks: ['DIR-024', ...inspected],
+  checks: ['DIR-024', ...inspectedRequirements],
   since: '3.9',
   needs: ['dataDir', 'restart'],
   apis: {
@@ -152,7 +158,7 @@ export default defineCase({
     await waitForConfig(client, 'CFG-017', [BROKER, `${node}`, rate], '1');
     const all = [...finished, ...(await interfere(context))];
     await cluster.restart(node, 'clean');
-    await errorsOf(client, [[BROKER, `${node}`, [[rate, DELETE, null]]]]);
+    await changeConfigs(client, [[BROKER, `${node}`, [[rate, DELETE, null]]]]);
     await expectStates(context, all, 'after a restart');
 
     for (const { topic, log } of all) await writeScript(context, topic, 'p1 i1', log);

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { atLeaderOf, describeLogDirs, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'directories/describe',
@@ -18,7 +18,7 @@ export default defineCase({
     const version = Number(axis.version);
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
-    const sent = await fill(client, topic, { batches: 3, recordsEach: 2, valueBytes: 50 });
+    const sent = await fillPartition(client, topic, { batches: 3, recordsEach: 2, valueBytes: 50 });
     const bytes = sent.reduce((sum, { length }) => sum + length, 0);
 
     const broker = await atLeaderOf(client, topic);
@@ -28,7 +28,7 @@ export default defineCase({
       if ((await partitionState(client, topic, { partition })).replicas.includes(leader))
         hosted.push(partition);
     const isConfigured = config['log.dirs'] !== undefined;
-    const all = await describe(broker, null, version);
+    const all = await describeLogDirs(broker, null, version);
     const count = isConfigured ? 3 : Math.max(1, all.length);
     expect('DIR-011.1', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);
     expect('DIR-011.1', all.length, 'listed directories').equals(count);
@@ -60,7 +60,7 @@ export default defineCase({
         { topic, partitions: [hosted.at(-1)!, 77] },
         { topic: `${topic}-none`, partitions: [0] },
       ];
-      const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
+      const some = (await describeLogDirs(broker, asked, version)).flatMap(({ replicas }) => replicas);
       expect(
         'DIR-011.1',
         some.map((one) => `${one.topic}-${one.partition}`),
@@ -68,7 +68,7 @@ export default defineCase({
       ).equals([`${topic}-${hosted.at(-1)}`]);
     };
     const describeNone = async (): Promise<void> => {
-      const none = await describe(broker, [], version);
+      const none = await describeLogDirs(broker, [], version);
       expect('DIR-011.1', none.length, 'directories in a request without topics').equals(count);
       expect(
         'DIR-011.1',

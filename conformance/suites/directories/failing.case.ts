@@ -1,19 +1,24 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { describe, directoryNumber, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import {
+  describeLogDirs,
+  directoryNumber,
+  moveToLogDir,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { served } from '../../testkit/records/log-contents.ts';
+import { readAllRecords } from '../../testkit/records/log-contents.ts';
 
 /** `lost` is the index in log.dirs of the directory that fails. */
 const [lost, lastPartition] = [1, 5];
 
 /** Returns the partitions of the topic by their directory. */
 async function partitionsByDirectory({ client }: CaseContext, topic: string): Promise<Map<number, number[]>> {
-  const described = await describe(client, null);
+  const described = await describeLogDirs(client, null);
   return new Map(
     described.map(({ path, replicas }) => [
       directoryNumber(path),
@@ -52,16 +57,19 @@ async function expectNoMoves(
   offlinePartition: number,
   other: number,
 ): Promise<void> {
-  const paths = (await describe(client, [])).map(({ path }) => path);
+  const paths = (await describeLogDirs(client, [])).map(({ path }) => path);
   await eachExample(
     [
       [offlinePartition, 0, 'out of'],
       [other, lost, 'into'],
     ] as const,
     async ([partition, to, what]) => {
-      const codes = await move(client, paths.find((path) => directoryNumber(path) === to) ?? '', topic, [
-        partition,
-      ]);
+      const codes = await moveToLogDir(
+        client,
+        paths.find((path) => directoryNumber(path) === to) ?? '',
+        topic,
+        [partition],
+      );
       expect('DIR-026', codes.get(partition), `error code of a move ${what} the directory`).isError(
         'KAFKA_STORAGE_ERROR',
       );
@@ -85,7 +93,9 @@ async function expectCreatedAgain(
   partition: number,
 ): Promise<void> {
   await client.deleteTopic(topic);
-  await create(client, client.version('CreateTopics', 7), [aTopic(topic, { numPartitions: partition + 1 })]);
+  await createTopics(client, client.version('CreateTopics', 7), [
+    newTopic(topic, { numPartitions: partition + 1 }),
+  ]);
   const bytes = batch(records(1, await wallClock(client)));
   const { errorCode } = await client.eventually(
     async () => await client.produce(topic, partition, bytes, { version: client.version('Produce', 12) }),
@@ -139,12 +149,12 @@ export default defineCase({
       await context.eachExample(directory === lost ? [] : partitions, async (partition) => {
         const sent = await client.produce(topic, partition, bytes);
         expect('RCV-011', sent.errorCode, `error code of Produce to partition ${partition}`).isError('NONE');
-        const count = (await served(context, topic, partition)).length;
+        const count = (await readAllRecords(context, topic, partition)).length;
         expect('DIR-005', count, `records of partition ${partition}`, 'log').equals(4);
         evidence('served');
       });
     }
-    for (const { path, errorCode, replicas } of await describe(client, null)) {
+    for (const { path, errorCode, replicas } of await describeLogDirs(client, null)) {
       const isLost = directoryNumber(path) === lost;
       if (isLost) expect('DIR-013', errorCode, `error code of ${path}`).isError('KAFKA_STORAGE_ERROR');
       else expect('DIR-013', errorCode, `error code of ${path}`).isError('NONE');
@@ -162,9 +172,9 @@ export default defineCase({
     await cluster.mendDirectory(node!, lost);
     await cluster.start(node!);
     await untilServed(client, topic, offlinePartition);
-    const back = await served(context, topic, offlinePartition);
+    const back = await readAllRecords(context, topic, offlinePartition);
     expect('RCV-011', back.slice(0, 2).length, 'records that were flushed before', 'log').equals(2);
-    for (const { path, errorCode } of await describe(client, null))
+    for (const { path, errorCode } of await describeLogDirs(client, null))
       expect('DIR-013', errorCode, `error code of ${path} when it is back`).isError('NONE');
   },
 });

@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
 import {
-  failing,
-  topicIn,
+  createTopicInLogDir,
+  failingLogDir,
   twoDirectories,
   untilOffline,
-  working,
+  workingLogDir,
 } from '../../testkit/cluster/failing-disk.ts';
 import {
   eventualPartition,
   partitionState,
   readUpTo,
-  sorted,
+  recordValues,
+  sortedIds,
   untilInSync,
   untilPartition,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
@@ -36,14 +36,17 @@ export default defineCase({
     // directory is not affected. After the repair the broker is in sync again.
     const { client, cluster, expect } = context;
     const [other, broker] = cluster.nodes as [number, number];
-    const lost = { broker, directory: failing };
-    const spared = await topicIn(context, 'spared', [broker, other], { broker, directory: working });
-    const led = await topicIn(context, 'led', [broker, other], lost);
-    const followed = await topicIn(context, 'followed', [other, broker], lost);
-    const alone = await topicIn(context, 'alone', [broker], lost);
+    const lost = { broker, directory: failingLogDir };
+    const spared = await createTopicInLogDir(context, 'spared', [broker, other], {
+      broker,
+      directory: workingLogDir,
+    });
+    const led = await createTopicInLogDir(context, 'led', [broker, other], lost);
+    const followed = await createTopicInLogDir(context, 'followed', [other, broker], lost);
+    const alone = await createTopicInLogDir(context, 'alone', [broker], lost);
     await untilPartition(client, led.topic, ({ leader, isr }) => leader === broker && isr.length === 2);
 
-    await cluster.failDirectory(broker, failing);
+    await cluster.failDirectory(broker, failingLogDir);
     await untilOffline(context, broker, alone.topic);
     await context.eachRequiredExample([led, followed], async ({ topic }) => {
       const { leader, isr } = await eventualPartition(client, topic, (state) => state.isr.length === 1);
@@ -52,11 +55,11 @@ export default defineCase({
         .orStop();
     });
     const { baseOffset } = await led.producer.write(2, 'after-');
-    const read = valuesOf(await readUpTo(client, led.topic, baseOffset + 2n));
+    const read = recordValues(await readUpTo(client, led.topic, baseOffset + 2n));
     expect('DIR-027', read, 'records at the new leader', 'log').equals(led.producer.acknowledged);
     const { isr } = await eventualPartition(client, spared.topic, (state) => state.isr.length === 2);
     expect('DIR-027', isr, 'ISR of a partition in the other directory', 'cluster-state').equals(
-      sorted([other, broker]),
+      sortedIds([other, broker]),
     );
     const { leader, offline } = await eventualPartition(
       client,
@@ -79,7 +82,7 @@ export default defineCase({
     ).equals([-1, leaderEpoch]);
 
     await cluster.stop(broker, 'clean');
-    await cluster.mendDirectory(broker, failing);
+    await cluster.mendDirectory(broker, failingLogDir);
     await cluster.start(broker);
     const repaired = await eventualPartition(client, led.topic, (state) => state.isr.length === 2);
     expect(
@@ -87,6 +90,6 @@ export default defineCase({
       [repaired.isr, repaired.offline],
       'ISR and offline replicas after the repair',
       'cluster-state',
-    ).equals([sorted([other, broker]), []]);
+    ).equals([sortedIds([other, broker]), []]);
   },
 });

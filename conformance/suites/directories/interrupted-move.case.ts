@@ -1,17 +1,17 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
-  anotherThan,
   directoryNumber,
   expectMoved,
-  move,
-  placeOf,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { createInSmallSegments, namesIn } from '../../testkit/files/partition-directory.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { createInSmallSegments, listDirectory } from '../../testkit/files/partition-directory.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectUnchanged, served, servedDuringMove } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords, servedDuringMove } from '../../testkit/records/log-contents.ts';
 
 /** The name of a copy that the node began before a restart. */
 const copyName = (topic: string): string => `${topic}-0.${'0123456789abcdef'.repeat(2)}-future`;
@@ -21,7 +21,7 @@ const besideLogs = ['partition.metadata', 'leader-epoch-checkpoint'];
 
 /** Writes an incomplete copy, as an interrupted move leaves it: the first segment and the topic id. */
 async function plant(from: NodeDisk, to: NodeDisk, topic: string): Promise<void> {
-  const names = await namesIn(from, `${topic}-0`);
+  const names = await listDirectory(from, `${topic}-0`);
   const firstLog = names.find((name) => name.endsWith('.log'))!;
   for (const name of [firstLog, ...besideLogs.filter((file) => names.includes(file))])
     await to.write(`${copyName(topic)}/${name}`, await from.read(`${topic}-0/${name}`));
@@ -42,10 +42,10 @@ export default defineCase({
     const [node] = cluster.nodes;
     const topic = topicName();
     await createInSmallSegments(context, topic, 1_024);
-    await fill(client, topic, { batches: 9, recordsEach: 2, valueBytes: 150 });
-    const before = await served(context, topic);
-    const from = await placeOf(context, topic);
-    const to = await anotherThan(context, from.path);
+    await fillPartition(client, topic, { batches: 9, recordsEach: 2, valueBytes: 150 });
+    const before = await readAllRecords(context, topic);
+    const from = await logDirOf(context, topic);
+    const to = await otherLogDir(context, from.path);
     await cluster.restart(node!, axis.how === 'kill' ? 'kill' : 'clean', async () => {
       const [old, fresh] = [from.path, to].map((path) => cluster.disk(node!, directoryNumber(path)));
       await plant(old!, fresh!, topic);
@@ -53,9 +53,9 @@ export default defineCase({
     await untilServed(client, topic);
     const meanwhile = await servedDuringMove(context, topic);
     expect('DIR-016', meanwhile, 'records while an incomplete copy exists').equals(before);
-    const codes = await move(client, to, topic, [0]);
+    const codes = await moveToLogDir(client, to, topic, [0]);
     expect('DIR-016', codes.get(0), 'error code of the repeated move').isError('NONE');
     await expectMoved(context, 'DIR-016', to, topic);
-    await expectUnchanged(context, 'DIR-016', topic, before);
+    await expectLogUnchanged(context, 'DIR-016', topic, before);
   },
 });

@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import {
+  expectMoved,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
 
 /**
  * The longest topic name whose replica can move. The directory of the copy, `<topic>-0.<id>-future`, has 42
@@ -21,9 +27,9 @@ export default defineCase({
     await context.eachExample([longest, longest + 1], async (length) => {
       const topic = topicName('x'.repeat(length - topicName('x').length + 1));
       await client.createTopic(topic);
-      const from = (await placeOf(context, topic)).path;
-      const to = await anotherThan(context, from);
-      const code = (await move(client, to, topic, [0])).get(0);
+      const from = (await logDirOf(context, topic)).path;
+      const to = await otherLogDir(context, from);
+      const code = (await moveToLogDir(client, to, topic, [0])).get(0);
       const fits = length === longest;
       expect('DIR-025', code, `error code for a name of ${length} characters`).isError(
         fits ? 'NONE' : 'INVALID_TOPIC_EXCEPTION',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { describe, directoryNumber, threeDirectories } from '../../testkit/admin/log-dirs.ts';
-import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
+import { describeLogDirs, directoryNumber, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { createWithFourRecords, expectLogUnchanged } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/metadata-disk-lost',
@@ -15,8 +15,8 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence } = context;
     const [node] = cluster.nodes;
-    const { topic, before } = await writtenTopic(context, 3);
-    const first = (await describe(client, null)).find(({ path }) => directoryNumber(path) === 0);
+    const { topic, before } = await createWithFourRecords(context, 3);
+    const first = (await describeLogDirs(client, null)).find(({ path }) => directoryNumber(path) === 0);
     expect('DIR-004', first?.errorCode, 'error code of the first directory').isError('NONE');
 
     await cluster.failDirectory(node!, 0);
@@ -31,6 +31,6 @@ export default defineCase({
     await cluster.stop(node!, alive ? 'kill' : 'clean');
     await cluster.mendDirectory(node!, 0);
     await cluster.start(node!);
-    await expectUnchanged(context, 'DIR-004', topic, before);
+    await expectLogUnchanged(context, 'DIR-004', topic, before);
   },
 });

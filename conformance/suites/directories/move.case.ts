@@ -1,10 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import {
+  expectMoved,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { endOffset, expectAppended } from '../../testkit/records/appends.ts';
+import { expectAppended, readEndOffset } from '../../testkit/records/appends.ts';
 import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
-import { served } from '../../testkit/records/log-contents.ts';
+import { readAllRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/move',
@@ -26,23 +32,25 @@ export default defineCase({
       await expectAppended(context, 'DIR-014', topic, producer.bytes(i), { what: `batch ${i}` });
     const version = client.version('OffsetForLeaderEpoch', 4);
     const epochOf = async () => await endOfEpoch(client, version, { topic, leaderEpoch: 0 });
-    const [before, epoch] = [await served(context, topic), await epochOf()];
+    const [before, epoch] = [await readAllRecords(context, topic), await epochOf()];
 
     for (const round of [1, 2]) {
-      const from = await placeOf(context, topic);
-      const to = await anotherThan(context, from.path);
-      const codes = await move(client, to, topic, [0], Number(axis.version));
+      const from = await logDirOf(context, topic);
+      const to = await otherLogDir(context, from.path);
+      const codes = await moveToLogDir(client, to, topic, [0], Number(axis.version));
       expect('DIR-014.1', [...codes], `response to move ${round}`).equals([[0, 0]]);
       await expectMoved(context, 'DIR-014', to, topic);
-      expect('DIR-014.2', await served(context, topic), `records after move ${round}`, 'log').equals(before);
+      expect('DIR-014.2', await readAllRecords(context, topic), `records after move ${round}`, 'log').equals(
+        before,
+      );
       expect('DIR-014.2', await epochOf(), `end of epoch 0 after move ${round}`).equals(epoch);
-      expect('DIR-014.2', await endOffset(client, topic), `log end offset after move ${round}`).equals(
+      expect('DIR-014.2', await readEndOffset(client, topic), `log end offset after move ${round}`).equals(
         BigInt(before.length),
       );
     }
     const again = await producer.send(5);
     expect('DIR-014.2', again.errorCode, 'error code of the last batch sent again').isError('NONE');
-    expect('DIR-014.2', await endOffset(client, topic), 'log end offset after that', 'records').equals(
+    expect('DIR-014.2', await readEndOffset(client, topic), 'log end offset after that', 'records').equals(
       BigInt(before.length),
     );
     await expectAppended(context, 'DIR-014', topic, producer.bytes(6), { what: 'the next batch' });

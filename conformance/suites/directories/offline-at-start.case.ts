@@ -1,10 +1,10 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { describe, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { describeLogDirs, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 /** The index in log.dirs of the directory that has failed when the broker starts. */
 const lost = 2;
@@ -26,7 +26,7 @@ export default defineCase({
     const { topic, places } = await spreadTopic(context, bytes);
     const offlinePartition = places.indexOf(lost);
     if (offlinePartition < 0) return context.untestable('no partition of the topic is in the last directory');
-    const before = await served(context, topic, offlinePartition);
+    const before = await readAllRecords(context, topic, offlinePartition);
 
     await cluster.stop(node!, 'clean');
     await cluster.failDirectory(node!, lost);
@@ -37,7 +37,7 @@ export default defineCase({
       expect('DIR-017', answer.errorCode === NONE, `Fetch returns ${answer.errorCode}`).equals(false);
     };
     const describeLost = async (): Promise<void> => {
-      const listed = (await describe(client, [{ topic, partitions: [offlinePartition] }])).flatMap(
+      const listed = (await describeLogDirs(client, [{ topic, partitions: [offlinePartition] }])).flatMap(
         ({ replicas }) => replicas,
       );
       expect('DIR-017', listed.length, 'directories that list the lost partition').equals(0);
@@ -54,6 +54,6 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await cluster.mendDirectory(node!, lost);
     await cluster.start(node!);
-    await expectUnchanged(context, 'DIR-017', topic, before, offlinePartition);
+    await expectLogUnchanged(context, 'DIR-017', topic, before, offlinePartition);
   },
 });

@@ -2,15 +2,15 @@ import { defineCase } from '../../case.ts';
 import { threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import {
   checkpointRows,
-  cleanShutdown,
-  highWatermarks,
-  namesIn,
-  recoveryPoints,
-  textOf,
+  cleanShutdownFile,
+  highWatermarkFile,
+  listDirectory,
+  readText,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/own-checkpoints',
@@ -28,15 +28,15 @@ export default defineCase({
     await client.createTopic(topic, { partitions: 6 });
     const bytes = batch(records(2, await wallClock(client), 'v-'));
     for (let partition = 0; partition < 6; partition++) await client.store(topic, partition, bytes);
-    const before = await served(context, topic, 5);
+    const before = await readAllRecords(context, topic, 5);
     await cluster.restart(node!, 'clean', async () => {
       for (const at of [0, 1, 2]) {
         const disk = cluster.disk(node!, at);
-        const names = await namesIn(disk, '.');
+        const names = await listDirectory(disk, '.');
         const here = names.filter((name) => name.startsWith(`${topic}-`)).sort();
-        expect('DIR-009', names.includes(cleanShutdown), `the marker in directory ${at}`).equals(true);
-        for (const file of [recoveryPoints, highWatermarks]) {
-          const rows = checkpointRows(await textOf(disk, file), 3) ?? [];
+        expect('DIR-009', names.includes(cleanShutdownFile), `the marker in directory ${at}`).equals(true);
+        for (const file of [recoveryPointFile, highWatermarkFile]) {
+          const rows = checkpointRows(await readText(disk, file), 3) ?? [];
           const named = rows
             .filter(([name]) => name === topic)
             .map(([name, partition]) => `${name}-${partition}`);
@@ -45,6 +45,6 @@ export default defineCase({
         }
       }
     });
-    await expectUnchanged(context, 'DIR-009', topic, before, 5);
+    await expectLogUnchanged(context, 'DIR-009', topic, before, 5);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { describe, placesOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
-import { namesIn, textOf } from '../../testkit/files/partition-directory.ts';
+import { describeLogDirs, replicaDirectories, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { listDirectory, readText } from '../../testkit/files/partition-directory.ts';
 
 const fieldOf = (text: string | undefined, key: RegExp): string | undefined => key.exec(text ?? '')?.[1];
 
@@ -19,7 +19,7 @@ export default defineCase({
     const [node] = cluster.nodes;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 7 });
-    const described = await describe(client, null);
+    const described = await describeLogDirs(client, null);
     const loads = described.map(({ replicas }) => replicas.length);
     expect(
       'DIR-007',
@@ -27,13 +27,13 @@ export default defineCase({
       `logs in each directory: ${loads}`,
     ).equals(true);
     for (let partition = 0; partition < 7; partition++) {
-      const places = await placesOf(context, topic, partition);
+      const places = await replicaDirectories(context, topic, partition);
       expect('DIR-007', places.length, `directories of partition ${partition}: ${places}`).equals(1);
       evidence('partitions');
     }
 
     const identities = async (): Promise<(string | undefined)[][]> => {
-      const texts = [0, 1, 2].map((at) => textOf(cluster.disk(node!, at), 'meta.properties'));
+      const texts = [0, 1, 2].map((at) => readText(cluster.disk(node!, at), 'meta.properties'));
       return (await Promise.all(texts)).map((text) => [
         fieldOf(text, /^cluster\.id=(\S+)$/m),
         fieldOf(text, /^(?:node|broker)\.id=(\d+)$/m),
@@ -53,7 +53,9 @@ export default defineCase({
     expect('DIR-006', await identities(), 'identities after a restart').equals(before);
 
     for (const at of [0, 1, 2]) {
-      const hasMetadata = (await namesIn(cluster.disk(node!, at), '.')).includes('__cluster_metadata-0');
+      const hasMetadata = (await listDirectory(cluster.disk(node!, at), '.')).includes(
+        '__cluster_metadata-0',
+      );
       expect('DIR-010', hasMetadata, `whether directory ${at} holds the metadata log`).equals(at === 0);
     }
   },

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { failing, topicIn, twoDirectories, untilOffline } from '../../testkit/cluster/failing-disk.ts';
-import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import {
+  createTopicInLogDir,
+  failingLogDir,
+  twoDirectories,
+  untilOffline,
+} from '../../testkit/cluster/failing-disk.ts';
+import { readUpTo, recordValues, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 /** The time to allow for the election of the empty replica, which must not happen. */
@@ -23,12 +28,15 @@ export default defineCase({
     // so its replica is empty. When the follower returns, all acknowledged records must still be there.
     const { client, cluster, expect } = context;
     const [other, broker] = cluster.nodes as [number, number];
-    const lost = { broker, directory: failing };
-    const { topic, producer } = await topicIn(context, 'replicated', [broker, other], { ...lost, minIsr: 2 });
-    const alone = await topicIn(context, 'alone', [broker], lost);
+    const lost = { broker, directory: failingLogDir };
+    const { topic, producer } = await createTopicInLogDir(context, 'replicated', [broker, other], {
+      ...lost,
+      minIsr: 2,
+    });
+    const alone = await createTopicInLogDir(context, 'alone', [broker], lost);
     await cluster.stop(other, 'clean');
     await untilInSync(client, topic, [broker]);
-    await cluster.failDirectory(broker, failing);
+    await cluster.failDirectory(broker, failingLogDir);
     await untilOffline(context, broker, alone.topic);
     await untilPartition(client, topic, ({ leader }) => leader === -1);
     // The timeline of a failure then shows which replicas were eligible.
@@ -43,7 +51,7 @@ export default defineCase({
 
     const later = await IdempotentProducer.open(client, topic);
     const { baseOffset } = await later.write(1, 'after-');
-    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
     expect('DIR-031', read, 'records after both replicas have returned', {
       key: 'kept',
       compares: 'log',

@@ -1,7 +1,13 @@
 import { LOG_DIR_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import {
+  describeLogDirs,
+  hasMoved,
+  logDirOf,
+  otherLogDir,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
 
@@ -29,7 +35,7 @@ export default defineCase({
       for (const partition of [0, 1, 2]) {
         const bytes = batch(records(plan.length + 1, now));
         await client.store(topic, partition, bytes);
-        const path = await anotherThan(context, (await placeOf(context, topic, partition)).path);
+        const path = await otherLogDir(context, (await logDirOf(context, topic, partition)).path);
         plan.push({ topic, partition, path, bytes });
       }
     }
@@ -39,7 +45,7 @@ export default defineCase({
 
     // The last partition is asked into a directory that does not exist, and stays.
     const refused = plan.pop()!;
-    const stays = (await placeOf(context, refused.topic, refused.partition)).path;
+    const stays = (await logDirOf(context, refused.topic, refused.partition)).path;
     const asked = [{ ...refused, path: `${stays}-that-is-not-there` }, ...plan];
     const dirs = [...new Set(asked.map(({ path }) => path))].map((path) => ({
       path,
@@ -76,7 +82,7 @@ export default defineCase({
 
     // The request names different partitions of each topic.
     const wanted = [plan[0]!, plan[2]!, plan[4]!, { ...refused, path: stays }];
-    const described = await describe(client, [
+    const described = await describeLogDirs(client, [
       { topic: topics[0]!, partitions: [0, 2] },
       { topic: topics[1]!, partitions: [1, 2] },
     ]);

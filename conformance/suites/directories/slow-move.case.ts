@@ -1,15 +1,21 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
 import {
-  anotherThan,
-  describe,
+  BROKER,
+  changeConfigs,
+  DELETE,
+  setBrokerConfigs,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
+import {
+  describeLogDirs,
   hasMoved,
-  move,
-  placeOf,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
 const batches = 15;
@@ -32,19 +38,21 @@ export default defineCase({
     const [first, second] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: axis.role === 'leader' ? [first, second] : [second, first] });
-    await fill(client, topic, { batches, recordsEach: 1, valueBytes: 3_800 });
+    await fillPartition(client, topic, { batches, recordsEach: 1, valueBytes: 3_800 });
     await untilInSync(client, topic, [first, second]);
-    const before = valuesOf(await readUpTo(client, topic, BigInt(batches)));
+    const before = recordValues(await readUpTo(client, topic, BigInt(batches)));
     // Before release 3.9 the rate for all brokers has no effect.
     await setBrokerConfigs(client, first, { [rate]: '1000' });
     await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.
-    const from = (await placeOf(context, topic)).path;
-    const to = await anotherThan(context, from);
-    expect('DIR-022', (await move(client, to, topic, [0])).get(0), 'error code of the move').isError('NONE');
+    const from = (await logDirOf(context, topic)).path;
+    const to = await otherLogDir(context, from);
+    expect('DIR-022', (await moveToLogDir(client, to, topic, [0])).get(0), 'error code of the move').isError(
+      'NONE',
+    );
     const look = async () => {
-      const described = await describe(client, [{ topic, partitions: [0] }]);
+      const described = await describeLogDirs(client, [{ topic, partitions: [0] }]);
       const rowIn = (path: string) => described.find((one) => one.path === path)?.replicas[0];
       return { old: rowIn(from), copy: rowIn(to) };
     };
@@ -56,10 +64,10 @@ export default defineCase({
 
     if (!context.enforces('DIR-023')) return;
     await cluster.restart(first, 'kill');
-    await errorsOf(client, [[BROKER, `${first}`, [[rate, DELETE, null]]]]);
+    await changeConfigs(client, [[BROKER, `${first}`, [[rate, DELETE, null]]]]);
     expect('DIR-023', await hasMoved(client, to, topic), 'the move has ended after a restart').equals(true);
     const connection = await client.connect(first);
-    const after = valuesOf(await readUpTo(client, topic, BigInt(batches), { connection }));
+    const after = recordValues(await readUpTo(client, topic, BigInt(batches), { connection }));
     expect('DIR-023', after, 'records in the new directory', 'log').equals(before);
   },
 });

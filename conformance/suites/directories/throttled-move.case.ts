@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { BROKER, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
-import { anotherThan, hasMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import {
+  hasMoved,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const bytesPerSecond = 10_000;
 const batches = 15;
@@ -24,10 +30,12 @@ export default defineCase({
     await waitForConfig(client, 'CFG-017', [BROKER, `${broker}`, rate], `${bytesPerSecond}`);
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches, recordsEach: 1, valueBytes });
-    const to = await anotherThan(context, (await placeOf(context, topic)).path);
+    await fillPartition(client, topic, { batches, recordsEach: 1, valueBytes });
+    const to = await otherLogDir(context, (await logDirOf(context, topic)).path);
     const { monotonicMs: startMs } = await client.now();
-    expect('DIR-021', (await move(client, to, topic, [0])).get(0), 'error code of the move').isError('NONE');
+    expect('DIR-021', (await moveToLogDir(client, to, topic, [0])).get(0), 'error code of the move').isError(
+      'NONE',
+    );
     expect('DIR-021', await hasMoved(client, to, topic), 'the move has ended').equals(true);
     const { monotonicMs: endMs } = await client.now();
     expect('DIR-021', endMs - startMs, 'milliseconds until the move ended', 'duration').atLeast(leastMs);

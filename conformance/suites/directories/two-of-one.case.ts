@@ -3,14 +3,14 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
   directoryNumber,
-  placeOf,
+  logDirOf,
   refusesToStart,
   rewriteIdentity,
   threeDirectories,
   type Undo,
 } from '../../testkit/admin/log-dirs.ts';
-import { namesIn, textOf } from '../../testkit/files/partition-directory.ts';
-import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
+import { listDirectory, readText } from '../../testkit/files/partition-directory.ts';
+import { createWithFourRecords, expectLogUnchanged } from '../../testkit/records/log-contents.ts';
 
 async function removeMetaProperties(disk: NodeDisk): Promise<Undo> {
   const own = await disk.read('meta.properties');
@@ -22,7 +22,7 @@ async function copyReplicaToNextDirectory(context: CaseContext, topic: string, p
   const { cluster } = context;
   const [from, to] = [place, (place + 1) % 3].map((at) => cluster.disk(cluster.nodes[0]!, at));
   const path = `${topic}-0`;
-  for (const name of await namesIn(from!, path))
+  for (const name of await listDirectory(from!, path))
     await to!.write(`${path}/${name}`, await from!.read(`${path}/${name}`));
   return () => to!.remove(path);
 }
@@ -49,12 +49,12 @@ export default defineCase({
     // id, logs without meta.properties, and one replica in two directories. Each start is refused.
     const { cluster, expect, evidence } = context;
     const [node] = cluster.nodes;
-    const { topic, before } = await writtenTopic(context);
-    const place = directoryNumber((await placeOf(context, topic)).path);
+    const { topic, before } = await createWithFourRecords(context);
+    const place = directoryNumber((await logDirOf(context, topic)).path);
     await cluster.stop(node!, 'clean');
     const second = cluster.disk(node!, 1);
     const firstId = /^directory\.id=.*$/m.exec(
-      (await textOf(cluster.disk(node!), 'meta.properties')) ?? '',
+      (await readText(cluster.disk(node!), 'meta.properties')) ?? '',
     )?.[0];
     const damages: Record<string, () => Promise<Undo>> = {
       'one directory.id': () =>
@@ -75,6 +75,6 @@ export default defineCase({
       await undo();
     }
     await cluster.start(node!);
-    await expectUnchanged(context, 'DIR-008', topic, before);
+    await expectLogUnchanged(context, 'DIR-008', topic, before);
   },
 });

@@ -4,7 +4,7 @@ import { rewriteIdentity, spreadTopic, threeDirectories } from '../../testkit/ad
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 const unreadable = 2;
 
@@ -30,7 +30,7 @@ export default defineCase({
       places.findIndex((place) => place !== unreadable),
     ];
     if (offlinePartition < 0 || other < 0) return context.untestable('the partitions are in one directory');
-    const before = await served(context, topic, offlinePartition);
+    const before = await readAllRecords(context, topic, offlinePartition);
 
     await cluster.stop(node!, 'clean');
     const withUnknownVersion = (text: string): string => text.replace(/^version=.*$/m, 'version=7');
@@ -49,6 +49,6 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await undo();
     await cluster.start(node!);
-    await expectUnchanged(context, 'RCV-025', topic, before, offlinePartition);
+    await expectLogUnchanged(context, 'RCV-025', topic, before, offlinePartition);
   },
 });

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import {
-  anotherThan,
   directoryNumber,
-  move,
-  placeOf,
-  placesOf,
+  logDirOf,
+  moveToLogDir,
+  otherLogDir,
+  replicaDirectories,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { writtenTopic } from '../../testkit/records/log-contents.ts';
+import { createWithFourRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/wished-directory',
@@ -23,13 +23,13 @@ export default defineCase({
     // (3), but is later created in that directory.
     const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
-    const { topic } = await writtenTopic(context);
-    const place = await placeOf(context, topic);
+    const { topic } = await createWithFourRecords(context);
+    const place = await logDirOf(context, topic);
 
     // By default a new partition would not be placed in the directory with the most logs.
-    const to = await anotherThan(context, place.path);
+    const to = await otherLogDir(context, place.path);
     const later = topicName('later');
-    const wished = await move(client, to, later, [0, 1, 2, 3], version);
+    const wished = await moveToLogDir(client, to, later, [0, 1, 2, 3], version);
     expect('DIR-019', new Set(wished.values()), 'error codes before there is such a topic', 'error').equals(
       new Set([3]),
     );
@@ -37,7 +37,7 @@ export default defineCase({
     await context.eachExample([0, 1, 2, 3], async (partition) => {
       expect(
         'DIR-019',
-        await placesOf(context, later, partition),
+        await replicaDirectories(context, later, partition),
         `directories of partition ${partition}`,
       ).equals([`${directoryNumber(to)}/${later}-${partition}`]);
     });

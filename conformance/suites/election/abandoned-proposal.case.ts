@@ -1,6 +1,11 @@
 import { INELIGIBLE_REPLICA } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  currentPartitionState,
+  FakeBroker,
+  fakeBrokerConfig,
+} from '../../testkit/peers/fake-broker.ts';
 
 /** The first version with the broker epochs of the new ISR. */
 const version = 3;
@@ -23,7 +28,7 @@ export default defineCase({
     const follower = await FakeBroker.open(context);
     await follower.register('first');
     const topic = topicName();
-    const { leaderEpoch } = await createOn(context, topic, [leader.id, follower.id], [leader.id]);
+    const { leaderEpoch } = await createOnBrokers(context, topic, [leader.id, follower.id], [leader.id]);
 
     const topicId = await client.topicId(topic);
     const newIsrWithEpochs = [leader, follower].map(({ id, epoch }) => ({
@@ -41,7 +46,7 @@ export default defineCase({
       brokerEpoch: leader.epoch,
       topics,
     });
-    const { isr } = await currentState(context, topic);
+    const { isr } = await currentPartitionState(context, topic);
     const what = 'the delayed copy of a refused proposal has added the follower to the ISR';
     expect('FEN-005', isr.includes(follower.id), what, { key: 'added' }).equals(false);
   },

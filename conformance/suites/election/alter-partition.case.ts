@@ -6,7 +6,12 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  FakeBroker,
+  fakeBrokerConfig,
+  unusedBrokerId,
+} from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** How a request differs from a correct one, and the error that it must get. */
@@ -30,12 +35,12 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence } = context;
     const [follower] = cluster.nodes as [number];
-    const [leader, fenced] = [unusedId(context), unusedId(context)];
+    const [leader, fenced] = [unusedBrokerId(context), unusedBrokerId(context)];
     const broker = await FakeBroker.join(context, leader);
     const absent = await FakeBroker.open(context, fenced);
     await absent.register('first');
     const prepare = async (topic: string) => {
-      const before = await createOn(context, topic, [leader, follower, fenced], [leader, follower]);
+      const before = await createOnBrokers(context, topic, [leader, follower, fenced], [leader, follower]);
       const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
       return { topic, topicId: await client.topicId(topic), before, current };
     };

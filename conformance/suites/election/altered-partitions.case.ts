@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { eventualIsr, sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -19,7 +19,7 @@ export default defineCase({
     const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
     const both = [leader.id, follower.id];
-    for (const name of [topic, other]) await createOn(context, name, both);
+    for (const name of [topic, other]) await createOnBrokers(context, name, both);
     const [topicId, otherId] = [await client.topicId(topic), await client.topicId(other)];
     const proposal = (isr: readonly number[], partitionEpoch: number, partitionIndex = 0): Tree => ({
       partitionIndex,
@@ -76,7 +76,10 @@ export default defineCase({
       (await eventualIsr(client, other, [leader.id])).isr,
       (await eventualIsr(client, topic, both)).isr,
     ];
-    expect('ELE-025', shown, 'their ISRs in Metadata', 'cluster-state').equals([[leader.id], sorted(both)]);
+    expect('ELE-025', shown, 'their ISRs in Metadata', 'cluster-state').equals([
+      [leader.id],
+      sortedIds(both),
+    ]);
 
     // Version 2 has the ISR without broker epochs.
     const controller = await client.connect(context.cluster.controller);

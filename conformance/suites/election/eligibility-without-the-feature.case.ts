@@ -2,7 +2,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { disableEligibleLeaders } from '../../testkit/admin/features.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  currentPartitionState,
+  FakeBroker,
+  fakeBrokerConfig,
+} from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/eligibility-without-the-feature',
@@ -25,7 +30,7 @@ export default defineCase({
     await joining.register('first');
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
-    await createOn(context, topic, [last.id, stale.id, joining.id], [last.id, stale.id], configs);
+    await createOnBrokers(context, topic, [last.id, stale.id, joining.id], [last.id, stale.id], configs);
     await stale.heartbeat({ wantFence: true });
     const { leaderEpoch } = await untilInSync(client, topic, [last.id]);
     if ((await disableEligibleLeaders(client)) !== NONE)
@@ -40,7 +45,7 @@ export default defineCase({
 
     await stale.untilUnfenced();
     for (const broker of [joining, last]) await broker.heartbeat({ wantFence: true });
-    const { leader } = await currentState(context, topic);
+    const { leader } = await currentPartitionState(context, topic);
     expect('ELE-040', leader, 'leader while only the former eligible replica runs', 'cluster-state').equals(
       -1,
     );

@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 /** Enough for a controller to elect the wrong replica. */
 const electionMs = 1_000;
@@ -82,7 +82,7 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
   const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
   const topic = topicName(`of-${leader.id}`);
   await leader.heartbeat();
-  await createOn(context, topic, [leader.id, follower.id], undefined, { 'min.insync.replicas': '2' });
+  await createOnBrokers(context, topic, [leader.id, follower.id], undefined, { 'min.insync.replicas': '2' });
   const state = async () => await partitionState(client, topic);
   const stateBesides = async (alive: FakeBroker) => {
     await alive.heartbeat();

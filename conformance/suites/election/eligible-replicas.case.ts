@@ -5,13 +5,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { BROKER, changeConfigs, DELETE, describeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 /** The fake brokers. 0 is an id like any other. */
 const [a, b, c] = [0, 71, 72];
@@ -69,7 +69,7 @@ class FakeBrokers {
     configs: Readonly<Record<string, string>> = { [minIsr]: '2' },
   ): Promise<string> {
     const topic = this.#context.topicName(suffix);
-    await createOn(this.#context, topic, replicas, undefined, configs);
+    await createOnBrokers(this.#context, topic, replicas, undefined, configs);
     return topic;
   }
 
@@ -78,10 +78,10 @@ class FakeBrokers {
     const { client, expect } = this.#context;
     const look = async (): Promise<unknown> => {
       const body = { topics: [{ name }], responsePartitionLimit: 10, cursor: null };
-      const row = onlyRow((await client.call('DescribeTopicPartitions', 0, body)).topics) ?? {};
+      const row = onlyPartition((await client.call('DescribeTopicPartitions', 0, body)).topics) ?? {};
       return [
         row.leaderId,
-        ...[row.isrNodes, row.eligibleLeaderReplicas, row.lastKnownElr].map((ids) => sorted(ids ?? [])),
+        ...[row.isrNodes, row.eligibleLeaderReplicas, row.lastKnownElr].map((ids) => sortedIds(ids ?? [])),
       ];
     };
     const found = await client.eventually(look, (state) => JSON.stringify(state) === JSON.stringify(wanted));
@@ -140,7 +140,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
 
 async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
-    const codes = await errorsOf(client, [[type, name, [[minIsr, SET, value]]]]);
+    const codes = await changeConfigs(client, [[type, name, [[minIsr, SET, value]]]]);
     expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`, 'error')
       .equals([NONE])
       .orStop();
@@ -149,7 +149,7 @@ async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBroke
   const own = await cluster.create('own', [a, b]);
   const other = await cluster.create('other', [a, b], {});
   await cluster.fence(b);
-  await errorsOf(client, [[TOPIC, other, [['retention.ms', SET, '1000000']]]]);
+  await changeConfigs(client, [[TOPIC, other, [['retention.ms', SET, '1000000']]]]);
   await setMinimum(TOPIC, own, '1');
   await cluster.expect('ELE-030', 'after a change of its minimum', own, [a, [a], [], []]);
   await cluster.expect('ELE-030', 'of a topic with the minimum of all brokers', other, [a, [a], [b], []]);
@@ -185,7 +185,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
   ] as const;
   expect(
     'ELE-031',
-    await errorsOf(client, changes),
+    await changeConfigs(client, changes),
     'error codes of a minimum for one broker, and of none for all',
     'error',
   )
@@ -208,7 +208,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     .orStop();
   const clusterDefault = 3;
   const inForce = await client.eventually(
-    async () => (await described(client, BROKER, node, [minIsr])).get(minIsr),
+    async () => (await describeConfigs(client, BROKER, node, [minIsr])).get(minIsr),
     (entry) => entry?.configSource === clusterDefault && entry.value === '1',
     { onlyFor: 'ELE-031' },
   );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/epochs-of-a-smaller-isr',
@@ -17,7 +17,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
-    const before = await createOn(context, topic, [leader.id, follower.id]);
+    const before = await createOnBrokers(context, topic, [leader.id, follower.id]);
     await follower.heartbeat({ wantFence: true });
     const { leaderEpoch } = await untilInSync(client, topic, [leader.id]);
     expect('ELE-005.2', leaderEpoch, 'leader epoch after a follower has left', 'cluster-state').equals(

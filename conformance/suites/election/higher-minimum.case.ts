@@ -3,23 +3,23 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   controllersOf,
   type LaggingRoles,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
 } from '../../testkit/cluster/lagging-follower.ts';
 import {
   hasIsr,
   type PartitionState,
   partitionState,
   readUpTo,
+  recordValues,
   untilInSync,
   untilListed,
   untilPartition,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -46,7 +46,7 @@ export default defineCase({
   needs: ['isolate', 'kill', 'pause', 'restart'],
   apis: { IncrementalAlterConfigs: 0 },
   axes: { removedBy: ['leader', 'controller'] },
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
   destructive: true,
   mayDamage: true,
 
@@ -71,7 +71,7 @@ export default defineCase({
     const connection = await client.connect(other);
     const state = async () => await partitionState(client, topic, { connection });
     for (const controller of controllers) await cluster.holdResponses(controller, leader, apiKeys.Fetch);
-    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]], { node: other });
+    const [errorCode] = await changeConfigs(client, [[TOPIC, topic, [[minimum, SET, '2']]]], { node: other });
     if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
     const write = axis.removedBy === 'leader' ? writeAfterLag : writeAfterFencing;
     const isAcknowledged = await write(context, { ...roles, controllers, topic, state });
@@ -83,7 +83,7 @@ export default defineCase({
     await untilInSync(client, topic, [leader, follower]);
 
     const { baseOffset } = await client.store(topic, 0, await recordOf(context, 'after'));
-    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
     const lost = ['before', ...(isAcknowledged ? ['alone'] : [])].filter((value) => !read.includes(value));
     expect('ELE-035', lost, 'acknowledged records that the new leader lacks', {
       key: 'kept',

@@ -2,8 +2,13 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
-import { eventualIsr, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { eventualIsr, partitionState, sortedIds } from '../../testkit/cluster/replicas.ts';
+import {
+  createOnBrokers,
+  FakeBroker,
+  fakeBrokerConfig,
+  unusedBrokerId,
+} from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -20,11 +25,14 @@ export default defineCase({
     const { client, cluster, expect, evidence } = context;
     const [follower] = cluster.nodes as [number];
     const unassigned = await absentBroker(context);
-    const [leader, other] = [unusedId(context), unusedId(context)].sort((a, b) => a - b) as [number, number];
+    const [leader, other] = [unusedBrokerId(context), unusedBrokerId(context)].sort((a, b) => a - b) as [
+      number,
+      number,
+    ];
     const broker = await FakeBroker.join(context, leader);
     const notLeader = await FakeBroker.join(context, other);
     const prepare = async (topic: string) => {
-      const before = await createOn(context, topic, [leader, other, follower]);
+      const before = await createOnBrokers(context, topic, [leader, other, follower]);
       const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
       return { topic, topicId: await client.topicId(topic), before, current };
     };
@@ -60,7 +68,7 @@ export default defineCase({
     expect('ELE-013', errorCode, 'error code for a valid ISR').isError('NONE');
     const after = await eventualIsr(client, topic, [leader, other]);
     expect('ELE-013', after.isr, 'ISR after the accepted request', 'cluster-state').equals(
-      sorted([leader, other]),
+      sortedIds([leader, other]),
     );
     evidence('accepted');
   },

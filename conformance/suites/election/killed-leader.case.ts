@@ -6,9 +6,9 @@ import {
   type PartitionState,
   partitionState,
   readUpTo,
-  sorted,
+  recordValues,
+  sortedIds,
   untilInSync,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -46,7 +46,7 @@ export default defineCase({
       mayBeElsewhere: true,
     });
     const { isr } = await eventualIsr(client, topic, replicas);
-    expect('GUA-064', isr, 'ISR of a new topic', 'cluster-state').equals(sorted(replicas)).orStop();
+    expect('GUA-064', isr, 'ISR of a new topic', 'cluster-state').equals(sortedIds(replicas)).orStop();
 
     for (let kills = 0; kills < 2; kills++) {
       // A replica that has left the ISR can still be an eligible leader, which Metadata does not show.
@@ -70,7 +70,7 @@ export default defineCase({
       expect('ELE-005', after.leaderEpoch, 'leader epoch after a kill', 'cluster-state').atLeast(
         before.leaderEpoch + 1,
       );
-      const others = sorted(cluster.nodes.filter((id) => id !== killed));
+      const others = sortedIds(cluster.nodes.filter((id) => id !== killed));
       const listed = await eventualBrokers(client, (ids) => ids.join() === others.join(), {
         onlyFor: enforces('REG-005') ? 'REG-005' : 'REG-043',
       });
@@ -106,7 +106,7 @@ export default defineCase({
         'cluster-state',
       ).equals(false);
       const { baseOffset } = await producer.write(2, `b${killed}-`);
-      const read = valuesOf(await readUpTo(client, topic, baseOffset + 2n));
+      const read = recordValues(await readUpTo(client, topic, baseOffset + 2n));
       expect('ELE-001', read, 'records at the new leader', 'log').equals(producer.acknowledged);
       evidence('killedLeaders');
       await cluster.start(killed);

@@ -1,13 +1,18 @@
 import { defineCase } from '../../case.ts';
-import { failing, topicIn, twoDirectories, untilOffline } from '../../testkit/cluster/failing-disk.ts';
+import {
+  createTopicInLogDir,
+  failingLogDir,
+  twoDirectories,
+  untilOffline,
+} from '../../testkit/cluster/failing-disk.ts';
 import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { acknowledge, expectKept, untilReplaced } from './lagging-partition.ts';
+import { appendAcknowledged, expectRecordKept, untilLeaderReplaced } from './lagging-partition.ts';
 
 export default defineCase({
   id: 'election/lagging-at-failed-directory',
@@ -16,7 +21,7 @@ export default defineCase({
   ...withCutOffFollower,
   needs: [...withCutOffFollower.needs, 'dataDir', 'restart'],
   apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
-  config: { ...twoDirectories, ...shortLag },
+  config: { ...twoDirectories, ...shortLagSettings },
 
   async run(context) {
     // The follower that is next in the assignment is cut off, and misses an acknowledged record. Then the log
@@ -24,16 +29,16 @@ export default defineCase({
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);
     const { leader, follower, other } = roles;
-    const lost = { broker: leader, directory: failing };
-    const { topic } = await topicIn(context, 'led', [leader, follower, other], lost);
+    const lost = { broker: leader, directory: failingLogDir };
+    const { topic } = await createTopicInLogDir(context, 'led', [leader, follower, other], lost);
     // This topic has no other replica, so it shows when the broker has noticed the failure.
-    const alone = await topicIn(context, 'alone', [leader], lost);
+    const alone = await createTopicInLogDir(context, 'alone', [leader], lost);
     await cutOffFollower(context, topic, roles);
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
 
-    await context.cluster.failDirectory(leader, failing);
+    await context.cluster.failDirectory(leader, failingLogDir);
     await untilOffline(context, leader, alone.topic);
-    await untilReplaced(context, topic, roles);
-    await expectKept(context, topic, roles, 'acknowledged');
+    await untilLeaderReplaced(context, topic, roles);
+    await expectRecordKept(context, topic, roles, 'acknowledged');
   },
 });

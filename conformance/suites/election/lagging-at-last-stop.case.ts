@@ -3,10 +3,10 @@ import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { acknowledge, cleanElections, expectKept } from './lagging-partition.ts';
+import { appendAcknowledged, cleanElections, expectRecordKept } from './lagging-partition.ts';
 
 export default defineCase({
   id: 'election/lagging-at-last-stop',
@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['ELE-001'],
   ...withCutOffFollower,
   needs: [...withCutOffFollower.needs, 'restart'],
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
 
   async run(context) {
     const { client, cluster, topicName } = context;
@@ -23,11 +23,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [roles.leader, roles.follower], configs: cleanElections });
     await cutOffFollower(context, topic, roles);
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
 
     await cluster.stop(roles.leader, 'clean');
     await cluster.mend(roles.leader, roles.follower);
     await cluster.start(roles.leader);
-    await expectKept(context, topic, roles, 'acknowledged');
+    await expectRecordKept(context, topic, roles, 'acknowledged');
   },
 });

@@ -5,12 +5,12 @@ import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { acknowledge, cleanElections, expectKept } from './lagging-partition.ts';
+import { appendAcknowledged, cleanElections, expectRecordKept } from './lagging-partition.ts';
 
 export default defineCase({
   id: 'election/lagging-at-reassignment',
@@ -18,7 +18,7 @@ export default defineCase({
   checks: ['ELE-001'],
   ...withCutOffFollower,
   apis: { AlterPartitionReassignments: 0 },
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
 
   async run(context) {
     // The follower is cut off, and misses an acknowledged record. A reassignment then removes the leader and
@@ -30,12 +30,12 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [leader, follower], configs: cleanElections });
     await cutOffFollower(context, topic, roles);
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
 
     mustSucceed('AlterPartitionReassignments', await errorOfReassignment(client, topic, [follower, other]));
     // The reassignment may end now, or wait for the follower (RAS-011).
     const awaited = promised('GUA-064', 'an ISR with the added replica');
     await untilPartition(client, topic, ({ isr }) => isr.includes(other), awaited);
-    await expectKept(context, topic, roles, 'acknowledged');
+    await expectRecordKept(context, topic, roles, 'acknowledged');
   },
 });

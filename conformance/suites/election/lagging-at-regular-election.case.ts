@@ -6,7 +6,7 @@ import {
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
-import { acknowledge, cleanElections, expectKept } from './lagging-partition.ts';
+import { appendAcknowledged, cleanElections, expectRecordKept } from './lagging-partition.ts';
 
 const everySecond = {
   'auto.leader.rebalance.enable': 'true',
@@ -38,12 +38,12 @@ export default defineCase({
     await cluster.stop(follower, 'clean');
     await untilLeader(context, topic, [leader], 'ELE-033');
     await untilLeader(context, inSync, [other], 'ELE-033');
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
 
     await cluster.cut(leader, follower);
     await cluster.start(follower);
     // The follower can catch up in the second topic. When it leads there, the controller has rebalanced.
     await untilLeader(context, inSync, [follower], 'ELE-022');
-    await expectKept(context, topic, roles, 'acknowledged');
+    await expectRecordKept(context, topic, roles, 'acknowledged');
   },
 });

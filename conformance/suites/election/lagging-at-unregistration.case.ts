@@ -3,12 +3,17 @@ import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { acknowledge, cleanElections, expectKept, untilReplaced } from './lagging-partition.ts';
+import {
+  appendAcknowledged,
+  cleanElections,
+  expectRecordKept,
+  untilLeaderReplaced,
+} from './lagging-partition.ts';
 
 export default defineCase({
   id: 'election/lagging-at-unregistration',
@@ -17,7 +22,7 @@ export default defineCase({
   ...withCutOffFollower,
   needs: [...withCutOffFollower.needs, 'kill'],
   apis: { UnregisterBroker: 0 },
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
 
   async run(context) {
     // The follower that is next in the assignment is cut off, and misses an acknowledged record. Then the
@@ -29,7 +34,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [leader, follower, other], configs: cleanElections });
     await cutOffFollower(context, topic, roles);
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
 
     await cluster.stop(leader, 'kill');
     const connection = await client.connect(other);
@@ -37,7 +42,7 @@ export default defineCase({
       untestable('the killed leader was replaced before it could be unregistered');
     const { errorCode } = await client.call('UnregisterBroker', 0, { brokerId: leader });
     mustSucceed('UnregisterBroker', errorCode);
-    await untilReplaced(context, topic, roles);
-    await expectKept(context, topic, roles, 'acknowledged');
+    await untilLeaderReplaced(context, topic, roles);
+    await expectRecordKept(context, topic, roles, 'acknowledged');
   },
 });

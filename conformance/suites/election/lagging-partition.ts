@@ -4,20 +4,24 @@
  */
 import type { CaseContext } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import type { LaggingRoles } from '../../testkit/cluster/lagging-follower.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
-import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { partitionState, readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 export const cleanElections = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' };
 
 /** Appends one record with acks=−1, and returns its offset. */
-export const acknowledge = async ({ client }: CaseContext, topic: string, name: string): Promise<bigint> =>
+export const appendAcknowledged = async (
+  { client }: CaseContext,
+  topic: string,
+  name: string,
+): Promise<bigint> =>
   (await client.store(topic, 0, batch(records(1, await wallClock(client), name)))).baseOffset;
 
 /** Waits until the third broker names a leader other than the former one. */
-export async function untilReplaced(
+export async function untilLeaderReplaced(
   { client, cluster }: CaseContext,
   topic: string,
   { leader, other }: LaggingRoles,
@@ -27,12 +31,12 @@ export async function untilReplaced(
     promised('ELE-033', 'a new leader'),
     async () => await partitionState(client, topic, { connection }),
     (state) => ![-1, leader].includes(state.leader),
-    { timeoutMs: patienceFor(cluster.waits.failoverMs) },
+    { timeoutMs: backgroundTimeoutMs(cluster.waits.failoverMs) },
   );
 }
 
 /** Lets the follower catch up, and checks that the partition still has the record with this name. */
-export async function expectKept(
+export async function expectRecordKept(
   context: CaseContext,
   topic: string,
   { leader, follower, other }: LaggingRoles,
@@ -47,7 +51,9 @@ export async function expectKept(
     ({ isr }) => isr.includes(follower),
   );
 
-  const read = valuesOf(await readUpTo(client, topic, (await acknowledge(context, topic, 'later')) + 1n));
+  const read = recordValues(
+    await readUpTo(client, topic, (await appendAcknowledged(context, topic, 'later')) + 1n),
+  );
   const what = 'the partition has the record that was acknowledged while the follower lagged';
   expect('ELE-001', read.includes(`${name}0`), what, 'log').equals(true);
 }

@@ -1,15 +1,15 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
-import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { acknowledge } from './lagging-partition.ts';
+import { partitionState, readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
+import { appendAcknowledged } from './lagging-partition.ts';
 
 type Occasion = (cluster: CaseContext['cluster'], leader: number) => Promise<unknown>;
 
@@ -27,7 +27,7 @@ export default defineCase({
   axes: { occasion: Object.keys(occasions) },
   ...withCutOffFollower,
   needs: [...withCutOffFollower.needs, 'kill'],
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
 
   async run(context) {
     // The follower that is next in the assignment is cut off, and misses an acknowledged record. When the
@@ -40,7 +40,7 @@ export default defineCase({
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower, other], configs });
     await cutOffFollower(context, topic, roles);
-    await acknowledge(context, topic, 'acknowledged');
+    await appendAcknowledged(context, topic, 'acknowledged');
     const before = await partitionState(client, topic);
 
     await occasions[String(axis.occasion)]!(cluster, leader);
@@ -51,7 +51,7 @@ export default defineCase({
       stateAtOther,
       // A new process of the former leader may lead again.
       (state) => state.leader !== -1 && (state.leader !== leader || axis.occasion === 'new-process'),
-      { timeoutMs: patienceFor(cluster.waits.failoverMs) },
+      { timeoutMs: backgroundTimeoutMs(cluster.waits.failoverMs) },
     );
     // In a later epoch the follower may have caught up with another leader.
     const isElected = after.leader === follower && after.leaderEpoch <= before.leaderEpoch + 1;
@@ -63,7 +63,9 @@ export default defineCase({
       stateAtOther,
       ({ isr }) => isr.length >= 2,
     );
-    const read = valuesOf(await readUpTo(client, topic, (await acknowledge(context, topic, 'later')) + 1n));
+    const read = recordValues(
+      await readUpTo(client, topic, (await appendAcknowledged(context, topic, 'later')) + 1n),
+    );
     const what = `records after an election with the ISR [${before.isr.join(', ')}]`;
     expect('ELE-001', [...new Set(read)], what, 'log').equals(['behind0', 'acknowledged0', 'later0']);
   },

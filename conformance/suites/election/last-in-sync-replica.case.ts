@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { disableEligibleLeaders } from '../../testkit/admin/features.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/last-in-sync-replica',
@@ -19,7 +19,7 @@ export default defineCase({
     await disableEligibleLeaders(client);
     const [last, other] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
-    await createOn(context, topic, [other.id, last.id]);
+    await createOnBrokers(context, topic, [other.id, last.id]);
 
     for (const broker of [other, last]) await broker.heartbeat({ wantFence: true });
     const { isr } = await eventualPartition(client, topic, ({ leader }) => leader === -1);

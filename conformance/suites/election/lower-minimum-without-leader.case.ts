@@ -6,7 +6,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { expectKeptWithoutStaleReplica, storeValue } from '../../testkit/cluster/stale-candidate.ts';
 
@@ -38,7 +38,7 @@ export default defineCase({
     await untilInSync(client, topic, [last]);
     await cluster.stop(last, 'clean');
     await untilPartition(client, topic, ({ leader }) => leader !== last);
-    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '1']]]]);
+    const [errorCode] = await changeConfigs(client, [[TOPIC, topic, [[minimum, SET, '1']]]]);
     if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
 
     const readLeader = async (): Promise<number> => (await partitionState(client, topic)).leader;

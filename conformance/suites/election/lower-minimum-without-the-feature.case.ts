@@ -3,7 +3,12 @@ import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { disableEligibleLeaders } from '../../testkit/admin/features.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  currentPartitionState,
+  FakeBroker,
+  fakeBrokerConfig,
+} from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/lower-minimum-without-the-feature',
@@ -23,7 +28,7 @@ export default defineCase({
     const [last, stale] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
-    await createOn(context, topic, [last.id, stale.id], [last.id, stale.id], configs);
+    await createOnBrokers(context, topic, [last.id, stale.id], [last.id, stale.id], configs);
     await stale.heartbeat({ wantFence: true });
     await untilInSync(client, topic, [last.id]);
     if ((await disableEligibleLeaders(client)) !== NONE)
@@ -34,7 +39,7 @@ export default defineCase({
 
     await stale.untilUnfenced();
     await last.heartbeat({ wantFence: true });
-    const { leader } = await currentState(context, topic);
+    const { leader } = await currentPartitionState(context, topic);
     const what = 'the former eligible replica is elected after the minimum was lowered';
     expect('ELE-040', leader === stale.id, what, { key: 'lower-minimum' }).equals(false);
   },

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { startStaleReplica } from './last-replica.ts';
 
@@ -27,7 +27,7 @@ export default defineCase({
     await producer.write(1, 'a');
     await cluster.stop(behind, 'clean');
     await untilInSync(client, topic, [last]);
-    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['min.insync.replicas', SET, '1']]]]);
+    const [errorCode] = await changeConfigs(client, [[TOPIC, topic, [['min.insync.replicas', SET, '1']]]]);
     if (errorCode !== NONE) untestable('min.insync.replicas of a topic cannot be changed');
     await producer.write(1, 'b');
 
@@ -38,7 +38,7 @@ export default defineCase({
     // A new producer, because a leader without the records would refuse the sequence of the first one.
     const later = await IdempotentProducer.open(client, topic);
     const { baseOffset } = await later.write(1, 'c');
-    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
     expect('ELE-017', read, 'records after both replicas returned', 'log').equals([
       ...producer.acknowledged,
       ...later.acknowledged,

@@ -5,7 +5,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 const minimum = 'min.insync.replicas';
@@ -37,7 +37,7 @@ export default defineCase({
     await cluster.stop(replica, 'clean');
     for (const { topic, to } of changes) {
       await untilPartition(client, topic, ({ leader }) => leader !== replica);
-      const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, to]]]]);
+      const [errorCode] = await changeConfigs(client, [[TOPIC, topic, [[minimum, SET, to]]]]);
       if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
     }
 

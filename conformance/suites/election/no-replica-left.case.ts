@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { partitionState, readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { startStaleReplica } from './last-replica.ts';
 
@@ -45,7 +45,7 @@ export default defineCase({
 
     await cluster.start(last);
     await untilInSync(client, topic, [last, behind], 'ISR-003');
-    const read = valuesOf(await readUpTo(client, topic, 3n));
+    const read = recordValues(await readUpTo(client, topic, 3n));
     expect('ELE-002', read, 'records after the last leader returned', 'log').equals(producer.acknowledged);
     evidence('returned');
   },

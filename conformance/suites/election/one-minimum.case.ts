@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { BROKER, changeConfigs, DELETE, SET } from '../../testkit/admin/configs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 const name = 'min.insync.replicas';
@@ -15,10 +15,10 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect } = context;
     await independently(context, async () => {
-      const [ofOne] = await errorsOf(client, [[BROKER, String(cluster.nodes[0]), [[name, SET, '1']]]]);
+      const [ofOne] = await changeConfigs(client, [[BROKER, String(cluster.nodes[0]), [[name, SET, '1']]]]);
       expect('ELE-018', ofOne, 'error code of a value for one broker').isError('INVALID_CONFIG');
     });
-    const [ofAll] = await errorsOf(client, [[BROKER, '', [[name, DELETE, null]]]]);
+    const [ofAll] = await changeConfigs(client, [[BROKER, '', [[name, DELETE, null]]]]);
     expect('ELE-018', ofAll, 'error code of the removal of the default').isError('INVALID_CONFIG');
   },
 });

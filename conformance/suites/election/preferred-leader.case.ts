@@ -1,10 +1,10 @@
 import { ELECTION_NOT_NEEDED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfElection, reorderReplicas } from '../../testkit/admin/elections.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
-import { holdBack, rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
+import { chooseRoles, holdBack } from '../../testkit/cluster/held-followers.ts';
 import { requireListedReplicas } from '../../testkit/cluster/listed-replicas.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { eventualPartition, hasIsr, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -26,7 +26,7 @@ export default defineCase({
     // change the leader.
     const { client, cluster, config, expect, evidence, topicName, untestable } = context;
     await requireListedReplicas(context);
-    const [firstLeader, other, lagging] = await rolesOf(context);
+    const [firstLeader, other, lagging] = await chooseRoles(context);
     const topic = topicName();
     await client.createTopic(topic, { replicas: [firstLeader, lagging, other] });
     const producer = await IdempotentProducer.open(client, topic);
@@ -43,11 +43,11 @@ export default defineCase({
       'ELECTION_NOT_NEEDED',
     );
 
-    await reorder(client, topic, [lagging, firstLeader, other]);
+    await reorderReplicas(client, topic, [lagging, firstLeader, other]);
     const hold = await holdBack(context, topic, [lagging]);
     await storeAtLeader(client, topic, 1);
     const { isr } = await client.within(
-      patienceFor(cluster.waits.failoverMs),
+      backgroundTimeoutMs(cluster.waits.failoverMs),
       async () => await partitionState(client, topic),
       hasIsr([firstLeader, other]),
     );

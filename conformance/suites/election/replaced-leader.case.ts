@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/replaced-leader',
@@ -22,7 +22,7 @@ export default defineCase({
     const { id: leader } = broker;
     const { id: added } = await FakeBroker.join(context);
     const topic = topicName();
-    const before = await createOn(context, topic, [leader, follower]);
+    const before = await createOnBrokers(context, topic, [leader, follower]);
     await errorOfReassignment(client, topic, [follower, added]);
     await untilPartition(
       client,

@@ -1,7 +1,7 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { reorder } from '../../testkit/admin/elections.ts';
+import { reorderReplicas } from '../../testkit/admin/elections.ts';
 import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -24,7 +24,7 @@ export default defineCase({
     for (const topic of [named, unnamed, balanced]) {
       await client.createTopic(topic, { replicas: [first, second] });
       await untilInSync(client, topic, [first, second]);
-      if (topic !== balanced) await reorder(client, topic, [second, first]);
+      if (topic !== balanced) await reorderReplicas(client, topic, [second, first]);
       if ((await partitionState(client, topic)).leader !== first)
         untestable('the subject elects the preferred replica by itself');
     }

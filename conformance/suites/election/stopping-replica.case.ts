@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/stopping-replica',
@@ -14,9 +14,9 @@ export default defineCase({
     const leader = await FakeBroker.join(context);
     const stopping = await FakeBroker.join(context);
     const topic = topicName();
-    const { leaderEpoch } = await createOn(context, topic, [leader.id, stopping.id]);
+    const { leaderEpoch } = await createOnBrokers(context, topic, [leader.id, stopping.id]);
     // It leads another partition, and so may not end before all brokers know the next leader.
-    await createOn(context, topicName('led'), [stopping.id, leader.id]);
+    await createOnBrokers(context, topicName('led'), [stopping.id, leader.id]);
     const { shouldShutDown } = await stopping.heartbeat({ wantShutDown: true });
     if (shouldShutDown) untestable('the broker may stop at once');
     await untilInSync(client, topic, [leader.id]);

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 import { startStaleReplica } from './last-replica.ts';
 
 const interval = 'unclean.leader.election.interval.ms';
@@ -35,7 +35,7 @@ export default defineCase({
     await cluster.stop(behind, 'clean');
     for (const name of [waiting, topic]) {
       await untilInSync(client, name, [last]);
-      await client.store(name, 0, await aBatch(client, 'lost'));
+      await client.store(name, 0, await oneRecordBatch(client, 'lost'));
     }
     await cluster.stop(last, 'kill');
     await startStaleReplica(context, topic, { behind, last });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const [leader, behind] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
-    await createOn(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
+    await createOnBrokers(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
     const topicId = await client.topicId(topic);
     for (const broker of [behind, leader]) await broker.heartbeat({ wantFence: true });
     const { leaderEpoch } = await eventualPartition(client, topic, (state) => state.leader === -1);

@@ -6,8 +6,8 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
-import { eventualPartition, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { eventualPartition, readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 import { startStaleReplica } from './last-replica.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
     const [allowed, requested] = [topicName('allowed'), topicName('requested')];
     const topics = [allowed, requested];
     const store = async (topic: string, value: string) =>
-      await client.store(topic, 0, await aBatch(client, value));
+      await client.store(topic, 0, await oneRecordBatch(client, value));
     for (const topic of topics) {
       const configs = {
         'min.insync.replicas': '1',
@@ -69,7 +69,7 @@ export default defineCase({
     });
     await context.eachRequiredExample(topics, async (topic) => {
       const connection = await servingReplica(context, topic, last);
-      const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
+      const read = recordValues(await readUpTo(client, topic, 3n, { connection }));
       expect('REP-001', read, `records of ${topic} at the former leader`, 'records').equals([
         'both',
         'new',

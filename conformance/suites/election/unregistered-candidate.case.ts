@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  currentPartitionState,
+  FakeBroker,
+  fakeBrokerConfig,
+} from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/unregistered-candidate',
@@ -17,7 +22,7 @@ export default defineCase({
     const [last, replaced] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
-    await createOn(context, topic, [last.id, replaced.id], undefined, configs);
+    await createOnBrokers(context, topic, [last.id, replaced.id], undefined, configs);
     await replaced.heartbeat({ wantFence: true });
     await untilInSync(client, topic, [last.id]);
     await last.heartbeat({ wantFence: true });
@@ -26,7 +31,7 @@ export default defineCase({
     await replaced.request('UnregisterBroker', { brokerId: replaced.id });
     await replaced.register('on another machine');
     await replaced.untilUnfenced();
-    const { leader } = await currentState(context, topic);
+    const { leader } = await currentPartitionState(context, topic);
     expect('ELE-039', leader, 'leader while the last leader is away', 'cluster-state').equals(-1);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
+import { type ClientSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
     const openSome = async (): Promise<ClientSession[]> => {
       const sessions: ClientSession[] = [];
       while (sessions.length < 8)
-        sessions.push(await openSession(client, untestable, { read: [{ topic, offset: 0n }] }));
+        sessions.push(await openFetchSession(client, untestable, { read: [{ topic, offset: 0n }] }));
       return sessions;
     };
     const before = new Set((await openSome()).map(({ id }) => id));

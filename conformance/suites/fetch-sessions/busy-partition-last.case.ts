@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/busy-partition-last',
@@ -14,10 +14,10 @@ export default defineCase({
     const topics = [topicName('a'), topicName('b'), topicName('c')];
     for (const topic of topics) {
       await client.createTopic(topic);
-      await fill(client, topic, { batches: 2, recordsEach: 1 });
+      await fillPartition(client, topic, { batches: 2, recordsEach: 1 });
     }
     const read = topics.map((topic) => ({ topic, offset: 0n }));
-    const session = await openSession(client, untestable, { read, maxBytes: 1 });
+    const session = await openFetchSession(client, untestable, { read, maxBytes: 1 });
     const withRecords = (response: typeof session.opening) =>
       [...response.partitions].filter(([, { offsets }]) => offsets.length > 0).map(([key]) => key);
     expect('FSN-019', withRecords(session.opening), 'partitions with records').equals([`${topics[0]}-0`]);

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/changes-only',
@@ -16,7 +16,7 @@ export default defineCase({
     const [busy, idle] = await createLedTogether(context, ['busy', 'idle']);
     const version = Number(axis.version);
     const read = [busy, idle].map((topic) => ({ topic, offset: 0n }));
-    const session = await openSession(client, untestable, { version, read });
+    const session = await openFetchSession(client, untestable, { version, read });
 
     const second = await session.fetch({ read: [] });
     expect('FSN-001.1', [second.errorCode, second.sessionId], 'error code and session id', ['error']).equals([
@@ -25,7 +25,7 @@ export default defineCase({
     ]);
     expect('FSN-004', [...second.partitions.keys()], 'partitions after no change').equals([]);
 
-    await fill(client, busy, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, busy, { batches: 1, recordsEach: 2 });
     const third = await session.fetch({ read: [{ topic: busy, offset: 0n }] });
     expect('FSN-001.1', [third.errorCode, third.sessionId], 'error code and session id', ['error']).equals([
       NONE,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
+import { fetchInSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/closed-by-epoch',
@@ -12,8 +12,8 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const read = [{ topic, offset: 0n }];
-    const session = await openSession(client, untestable, { read });
-    const answered = await fetchWith(client, { id: session.id, epoch: Number(axis.epoch) }, { read });
+    const session = await openFetchSession(client, untestable, { read });
+    const answered = await fetchInSession(client, { id: session.id, epoch: Number(axis.epoch) }, { read });
     expect('FSN-010', answered.errorCode, 'error code').isError('NONE');
     expect('FSN-010', [...answered.partitions.keys()], 'partitions').equals([`${topic}-0`]);
     if (axis.epoch === 0) {
@@ -22,6 +22,6 @@ export default defineCase({
     } else expect('FSN-010', answered.sessionId, 'session id').equals(0);
     const old = await session.fetch();
     expect('FSN-010', old.errorCode, 'error code of the old session').isError('FETCH_SESSION_ID_NOT_FOUND');
-    if (answered.sessionId > 0) await fetchWith(client, { id: answered.sessionId, epoch: -1 }, {});
+    if (answered.sessionId > 0) await fetchInSession(client, { id: answered.sessionId, epoch: -1 }, {});
   },
 });

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession, sessionBody, sessionResultOf } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
     // When a record arrives, the first Fetch must fail.
     const topic = topicName();
     await client.createTopic(topic);
-    const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }] });
+    const session = await openFetchSession(client, untestable, { read: [{ topic, offset: 0n }] });
     const waiting = await client.connect();
     const body = await sessionBody(client, { id: session.id, epoch: 1 }, { maxWaitMs: longWaitMs });
     await waiting.send('Fetch', client.version('Fetch', 12), body);
@@ -30,14 +30,14 @@ export default defineCase({
       ({ errorCode }) => errorCode === NONE,
       { timeoutMs: 5_000, intervalMs: 25 },
     );
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const response = expectResponse<'Fetch'>(
       expect,
       'FSN-014',
       await waiting.receive(patienceMs),
       'the waiting Fetch',
     );
-    const { errorCode, partitions } = readResponse(response);
+    const { errorCode, partitions } = sessionResultOf(response);
     expect('FSN-014', errorCode, 'error code').isError('INVALID_FETCH_SESSION_EPOCH');
     expect('FSN-014', partitions.size, 'partitions in the response').equals(0);
     evidence('refused');

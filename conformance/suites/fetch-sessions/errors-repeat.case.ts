@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/errors-repeat',
@@ -12,7 +12,7 @@ export default defineCase({
     const topic = topicName();
     const key = `${topic}-0`;
     await client.createTopic(topic);
-    const session = await openSession(client, untestable, { read: [{ topic, offset: 77n }] });
+    const session = await openFetchSession(client, untestable, { read: [{ topic, offset: 77n }] });
     expect('FSN-006.1', session.opening.partitions.get(key)?.errorCode, 'error code').isError(
       'OFFSET_OUT_OF_RANGE',
     );

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/everything-forgotten',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }] });
+    const session = await openFetchSession(client, untestable, { read: [{ topic, offset: 0n }] });
     const last = await session.fetch({ forget: [{ topic }], maxWaitMs: 1_000 });
     expect('FSN-011', [last.errorCode, last.sessionId], 'error code and session id', ['error']).equals([
       NONE,

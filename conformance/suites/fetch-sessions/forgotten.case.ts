@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/forgotten',
@@ -15,9 +15,9 @@ export default defineCase({
     const [kept, dropped] = await createLedTogether(context, ['kept', 'dropped']);
     const version = Number(axis.version);
     const read = [kept, dropped].map((topic) => ({ topic, offset: 0n }));
-    const session = await openSession(client, untestable, { version, read });
+    const session = await openFetchSession(client, untestable, { version, read });
 
-    await fill(client, dropped, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, dropped, { batches: 1, recordsEach: 1 });
     const forget = await session.fetch({ forget: [{ topic: dropped }] });
     for (const [which, { partitions }] of Object.entries({ this: forget, 'the next': await session.fetch() }))
       expect(

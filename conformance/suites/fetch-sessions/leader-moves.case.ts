@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { electingApis, moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { electingApis, longSessionSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { ClientSession, fetchWith, type ReadPartition } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { ClientSession, fetchInSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 /** From version 11 on a follower serves consumers too. */
 const lastOnlyForLeaders = 10;
@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['FSN-006', 'FSN-005'],
   apis: { ...electingApis, Fetch: 7 },
   nodes: 2,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
 
   async run(context) {
     // Move the leadership away from the broker that has the session, and back. Incremental responses must
@@ -26,7 +26,7 @@ export default defineCase({
     const connection = await client.connect(sessionBroker);
     const version = client.version('Fetch', lastOnlyForLeaders);
     const read = [{ topic, offset: 0n }];
-    const opening = await fetchWith(client, { id: 0, epoch: 0 }, { version, read }, connection);
+    const opening = await fetchInSession(client, { id: 0, epoch: 0 }, { version, read }, connection);
     if (opening.sessionId === 0) untestable('the broker created no fetch session');
     const session = new ClientSession(client, version, opening);
     const next = async (): Promise<ReadPartition | undefined> => {
@@ -48,7 +48,7 @@ export default defineCase({
         'error',
       ).notEquals(NONE);
 
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     await untilInSync(client, topic, [sessionBroker, other]);
     await moveLeader(context, topic, sessionBroker);
     const served = await client.eventually(next, (found) => Boolean(found?.offsets.length));

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
+import { fetchInSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/names-and-ids',
@@ -14,12 +14,12 @@ export default defineCase({
     await client.createTopic(topic);
     const read = [{ topic, offset: 0n }];
     const version = Number(axis.from);
-    const session = await openSession(client, untestable, { version, read });
+    const session = await openFetchSession(client, untestable, { version, read });
     const other = version === 12 ? 13 : 12;
     const refused = await invalidRequest(
       'FSN-012',
       'Fetch',
-      fetchWith(client, { id: session.id, epoch: 1 }, { version: other, read }),
+      fetchInSession(client, { id: session.id, epoch: 1 }, { version: other, read }),
     );
     expect('FSN-012', refused.errorCode, `error code for version ${other}`).isError(
       'FETCH_SESSION_TOPIC_ID_ERROR',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 /** A broker that serves a random partition each time fails in fewer than one of a billion runs. */
 const mostFetches = 40;
@@ -18,10 +18,10 @@ export default defineCase({
     const { client, expect, untestable } = context;
     const topics = await createLedTogether(context, ['a', 'b']);
     for (const topic of topics) {
-      await fill(client, topic, { batches: 2, recordsEach: 1 });
+      await fillPartition(client, topic, { batches: 2, recordsEach: 1 });
     }
     const read = topics.map((topic) => ({ topic, offset: 0n }));
-    const session = await openSession(client, untestable, { read, maxBytes: 1 });
+    const session = await openFetchSession(client, untestable, { read, maxBytes: 1 });
     const starved = new Set(topics);
     let served = read;
     for (let count = 0; count < mostFetches && starved.size > 0; count++) {
@@ -32,7 +32,7 @@ export default defineCase({
       for (const position of served) {
         starved.delete(position.topic);
         position.offset++;
-        await fill(client, position.topic, { batches: 1, recordsEach: 1 });
+        await fillPartition(client, position.topic, { batches: 1, recordsEach: 1 });
       }
     }
     expect('FSN-026', [...starved], `topics without records in ${mostFetches} responses`).equals([]);

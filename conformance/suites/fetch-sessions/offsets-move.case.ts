@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/offsets-move',
@@ -13,14 +13,14 @@ export default defineCase({
     const topic = topicName();
     const key = `${topic}-0`;
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 2, recordsEach: 2 });
-    const session = await openSession(client, untestable, { read: [{ topic, offset: 4n }] });
+    await fillPartition(client, topic, { batches: 2, recordsEach: 2 });
+    const session = await openFetchSession(client, untestable, { read: [{ topic, offset: 4n }] });
 
     await deleteRecords(client, topic, 2n);
     const started = (await session.fetch()).partitions.get(key);
     expect('FSN-005', started?.logStartOffset, 'log start offset after DeleteRecords').equals(2n);
 
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const read = [{ topic, offset: 6n }];
     const ended = (await session.fetch({ read })).partitions.get(key);
     expect('FSN-005', ended?.highWatermark, 'high watermark after records were appended').equals(6n);

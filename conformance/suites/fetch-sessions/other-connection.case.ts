@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { ClientSession, fetchInSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/other-connection',
@@ -12,9 +12,14 @@ export default defineCase({
   async run({ client, expect, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const first = await client.connect();
-    const opening = await fetchWith(client, { id: 0, epoch: 0 }, { read: [{ topic, offset: 0n }] }, first);
+    const opening = await fetchInSession(
+      client,
+      { id: 0, epoch: 0 },
+      { read: [{ topic, offset: 0n }] },
+      first,
+    );
     if (opening.sessionId === 0) untestable('the broker created no fetch session');
     const session = new ClientSession(client, client.version('Fetch', 12), opening);
 

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fetchInSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/refusals-change-nothing',
@@ -16,7 +16,7 @@ export default defineCase({
     const { client, expect, untestable, eachExample } = context;
     const [moved, forgotten, added] = await createLedTogether(context, ['moved', 'forgotten', 'added']);
     for (const topic of [moved, forgotten, added]) {
-      await fill(client, topic, { batches: 2, recordsEach: 1 });
+      await fillPartition(client, topic, { batches: 2, recordsEach: 1 });
     }
     const changes = {
       read: [
@@ -33,9 +33,9 @@ export default defineCase({
     let continued = 0;
     await eachExample(refusals, async ({ what, epoch, ...version }) => {
       const read = [moved, forgotten].map((topic) => ({ topic, offset: 1n }));
-      const session = await openSession(client, untestable, { read });
+      const session = await openFetchSession(client, untestable, { read });
       await session.fetch();
-      const refused = await fetchWith(client, { id: session.id, epoch }, { ...changes, ...version });
+      const refused = await fetchInSession(client, { id: session.id, epoch }, { ...changes, ...version });
       const next = await session.fetch();
       await session.close();
       // Other requirements say that the Fetch is refused, and whether the session goes on.

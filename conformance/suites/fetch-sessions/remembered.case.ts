@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/remembered',
@@ -13,11 +13,11 @@ export default defineCase({
     const topic = topicName();
     const key = `${topic}-0`;
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 3, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 3, recordsEach: 1 });
     if ((await client.fetch(topic, 0, 0n)).batches.length < 3)
       untestable('the broker returns fewer batches than its limit allows, so a new limit would not show');
     const first = { topic, offset: 1n, partitionMaxBytes: 1 };
-    const session = await openSession(client, untestable, { read: [first] });
+    const session = await openFetchSession(client, untestable, { read: [first] });
     const offsets = async (read: Parameters<typeof session.fetch>[0]) => {
       evidence('reads');
       return (await session.fetch(read)).partitions.get(key)?.offsets;

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
+import { fetchInSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 /**
  * The most sessions that the broker keeps. Apache Kafka divides them over eight caches, so each cache has
@@ -27,13 +27,13 @@ export default defineCase({
     await client.createTopic(topic, { partitions: 2 });
     const one = [{ topic, offset: 0n }];
     const two = [...one, { topic, partition: 1, offset: 0n }];
-    const used = await openSession(client, untestable, { read: one });
-    for (let i = 1; i < slots; i++) await openSession(client, untestable, { read: one });
+    const used = await openFetchSession(client, untestable, { read: one });
+    for (let i = 1; i < slots; i++) await openFetchSession(client, untestable, { read: one });
     /** Requests a session from each of the caches, and returns how many were created. */
     const created = async (read: typeof one) => {
       let sessions = 0;
       for (let i = 0; i < slots; i++) {
-        if ((await fetchWith(client, { id: 0, epoch: 0 }, { read })).sessionId !== 0) sessions++;
+        if ((await fetchInSession(client, { id: 0, epoch: 0 }, { read })).sessionId !== 0) sessions++;
       }
       return sessions;
     };

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { fetchWith, openSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fetchInSession, openFetchSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const comparisons = 20;
 /** In the first steps a batch is written each time, later in about half of them. */
@@ -21,13 +21,13 @@ export default defineCase({
     const topics = await createLedTogether(context, ['a', 'b', 'c']);
     const nextOffsets = new Map(topics.map((topic) => [topic, 0n]));
     const read = () => [...nextOffsets].map(([topic, offset]) => ({ topic, offset }));
-    const session = await openSession(client, untestable, { read: read() });
+    const session = await openFetchSession(client, untestable, { read: read() });
     const known = new Map<string, ReadPartition>(session.opening.partitions);
     let changed: string[] = [];
     for (let i = 0; i < comparisons; i++) {
       if (i < writes || random(2) === 0)
-        await fill(client, topics[random(3)]!, { batches: 1, recordsEach: 1 + random(3) });
-      const sessionless = await fetchWith(client, { id: 0, epoch: -1 }, { read: read() });
+        await fillPartition(client, topics[random(3)]!, { batches: 1, recordsEach: 1 + random(3) });
+      const sessionless = await fetchInSession(client, { id: 0, epoch: -1 }, { read: read() });
       const response = await session.fetch({ read: read().filter(({ topic }) => changed.includes(topic)) });
       for (const [key, { offsets, ...rest }] of known) known.set(key, { ...rest, offsets: [] });
       for (const [key, partition] of response.partitions) known.set(key, partition);

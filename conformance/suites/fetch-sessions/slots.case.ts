@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
+import { ClientSession, fetchInSession } from '../../testkit/records/fetch-session.ts';
 
 const maxSessions = 16;
 
@@ -20,7 +20,7 @@ export default defineCase({
     const read = [{ topic, offset: 0n }];
     const sessions: ClientSession[] = [];
     for (let i = 0; i < maxSessions; i++) {
-      const opening = await fetchWith(client, { id: 0, epoch: 0 }, { read });
+      const opening = await fetchInSession(client, { id: 0, epoch: 0 }, { read });
       expect('FSN-025', opening.sessionId, `session id of request ${i + 1}`)
         .atLeast(1)
         .orStop();
@@ -28,12 +28,12 @@ export default defineCase({
       evidence('sessions');
     }
     for (let i = 0; i < 8; i++) {
-      const declined = await fetchWith(client, { id: 0, epoch: 0 }, { read });
+      const declined = await fetchInSession(client, { id: 0, epoch: 0 }, { read });
       expect('FSN-015', declined.sessionId, `session id of request ${maxSessions + 1 + i}`).equals(0);
       expect('FSN-015', [...declined.partitions.keys()], 'partitions').equals([`${topic}-0`]);
       evidence('declined');
     }
-    const replica = await fetchWith(client, { id: 0, epoch: 0 }, { read, replicaId: 99 });
+    const replica = await fetchInSession(client, { id: 0, epoch: 0 }, { read, replicaId: 99 });
     expect('FSN-018', replica.sessionId, 'session id of a replica').atLeast(1);
     let ended = 0;
     for (const session of sessions) if ((await session.fetch()).errorCode !== NONE) ended++;

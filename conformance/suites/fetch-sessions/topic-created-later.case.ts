@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/topic-created-later',
@@ -13,12 +13,12 @@ export default defineCase({
     const [known, later] = [topicName('known'), topicName('later')];
     await client.createTopic(known);
     const read = [known, later].map((topic) => ({ topic, offset: 0n }));
-    const session = await openSession(client, untestable, { read });
+    const session = await openFetchSession(client, untestable, { read });
     expect('FSN-013', session.opening.partitions.get(`${later}-0`)?.errorCode, 'error code').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
     await client.createTopic(later);
-    await fill(client, later, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, later, { batches: 1, recordsEach: 1 });
     const next = await session.fetch();
     expect(
       'FSN-013',

@@ -1,7 +1,7 @@
 import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/topic-deleted',
@@ -15,7 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Fetch', 16);
-    const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }], version });
+    const session = await openFetchSession(client, untestable, { read: [{ topic, offset: 0n }], version });
     const next = async () => {
       const { errorCode, partitions } = await session.fetch();
       const [partition] = partitions.values();
@@ -34,7 +34,7 @@ export default defineCase({
     );
 
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const replaced = await next();
     expect('FSN-022.2', replaced.offsets, 'offsets from the new topic', 'records').equals([]);
     expect('FSN-022.1', replaced.errorCode, 'error code with the new topic', 'error').notEquals(NONE);

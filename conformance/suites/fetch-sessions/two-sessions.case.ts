@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { type ClientSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/two-sessions',
@@ -12,13 +12,13 @@ export default defineCase({
   async run(context) {
     const { client, expect, untestable } = context;
     const [topic, idle] = await createLedTogether(context, ['read', 'idle']);
-    await fill(client, topic, { batches: 2, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 2, recordsEach: 1 });
     const open = async (offset: bigint): Promise<ClientSession> => {
       const read = [
         { topic, offset },
         { topic: idle, offset: 0n },
       ];
-      return await openSession(client, untestable, { read });
+      return await openFetchSession(client, untestable, { read });
     };
     const [behind, ahead] = [await open(0n), await open(2n)];
     expect('FSN-001.2', ahead.id, 'id of the second session').notEquals(behind.id);
@@ -26,7 +26,7 @@ export default defineCase({
       (await session.fetch()).partitions.get(`${topic}-0`)?.offsets[0];
 
     expect('FSN-007', await offsetsOf(behind), 'first offset in the first session').equals(0n);
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     await behind.fetch({ read: [{ topic, offset: 3n }] });
     expect('FSN-005', await offsetsOf(ahead), 'first offset in the second session after a write').equals(2n);
 

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
-import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { openFetchSession, sessionBody, sessionResultOf } from '../../testkit/records/fetch-session.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
@@ -17,7 +17,7 @@ export default defineCase({
     // the first Fetch or a later one has added the partition to the session.
     const { client, expect, untestable } = context;
     const [first, added] = await createLedTogether(context, ['first', 'added']);
-    const session = await openSession(client, untestable, { read: [{ topic: first, offset: 0n }] });
+    const session = await openFetchSession(client, untestable, { read: [{ topic: first, offset: 0n }] });
     await session.fetch({ read: [{ topic: added, offset: 0n }] });
     const connection = await client.connect();
 
@@ -27,10 +27,10 @@ export default defineCase({
     ] as const) {
       const body = await sessionBody(client, session, { maxWaitMs: longWaitMs });
       await connection.send('Fetch', client.version('Fetch', 12), { ...body, minBytes: 1 });
-      await fill(client, topic, { batches: 1, recordsEach: 1 });
+      await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
       const reply = await connection.receive(patienceMs);
       const what = `reply after a write to the partition that ${which} has listed`;
-      const answer = readResponse(expectResponse<'Fetch'>(expect, 'FET-021', reply, what));
+      const answer = sessionResultOf(expectResponse<'Fetch'>(expect, 'FET-021', reply, what));
       if (answer.errorCode !== NONE) untestable('the broker has not kept the fetch session');
       session.epoch++;
       // A broker may answer before the write, and returns the record in the next response then.

@@ -1,7 +1,7 @@
 import { FETCH_SESSION_ID_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
+import { fetchInSession, openFetchSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/wrong-epoch',
@@ -14,15 +14,15 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
-    const prepare = async (): ReturnType<typeof openSession> => {
-      const opened = await openSession(client, untestable, { version, read: [{ topic, offset: 0n }] });
+    const prepare = async (): ReturnType<typeof openFetchSession> => {
+      const opened = await openFetchSession(client, untestable, { version, read: [{ topic, offset: 0n }] });
       await opened.fetch();
       return opened;
     };
     let session = await prepare();
     await eachExample([1, 3, 99], async (epoch) => {
-      const send = (): ReturnType<typeof fetchWith> =>
-        invalidRequest('FSN-002', 'Fetch', fetchWith(client, { id: session.id, epoch }, { version }));
+      const send = (): ReturnType<typeof fetchInSession> =>
+        invalidRequest('FSN-002', 'Fetch', fetchInSession(client, { id: session.id, epoch }, { version }));
       let refused = await send();
       // An earlier refusal has ended the session, which the check of FSN-003 reports.
       if (epoch > 1 && refused.errorCode === FETCH_SESSION_ID_NOT_FOUND) {

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { openSession, sessionBody } from '../../testkit/records/fetch-session.ts';
+import { openFetchSession, sessionBody } from '../../testkit/records/fetch-session.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 
 const rackId = 'far';
@@ -47,7 +47,7 @@ export default defineCase({
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const join = async (): Promise<JoinedBroker> => await joinCluster(context, { rack: rackId });
     const followers = [await join(), await join()];
-    await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
+    await createOnBrokers(context, topic, [node, ...followers.map(({ id }) => id)]);
     // The log of a follower ends between two batches.
     const bytes = batch(records(1, await wallClock(client)));
     for (let offset = 0; offset < 6; offset++) await client.store(topic, 0, bytes, { acks: 1 });
@@ -64,7 +64,7 @@ export default defineCase({
 
     // In a fetch session, too, the preferred replica must come without a wait.
     const read = [{ topic, offset: 3n }];
-    const session = await openSession(client, context.untestable, { read });
+    const session = await openFetchSession(client, context.untestable, { read });
     const body = await sessionBody(client, session, { maxWaitMs: 600_000 });
     const connection = await client.connect(node);
     await connection.send('Fetch', client.version('Fetch', 12), { ...body, minBytes: 1, rackId });

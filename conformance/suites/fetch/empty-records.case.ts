@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/empty-records',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const version = Number(axis.version);
     await eachExample(
       [

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { nextOffset, offsetsOf } from '../../testkit/records/fetches.ts';
+import { nextOffset, offsetsInResponse } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/ends-agree',
@@ -47,7 +47,7 @@ export default defineCase({
       expect('FET-009.1', logStartOffset, 'log start offset').equals(0n);
       expect(
         'FET-003.1',
-        offsetsOf(result).every((offset) => offset < highWatermark),
+        offsetsInResponse(result).every((offset) => offset < highWatermark),
         'every offset is below the high watermark',
         'records',
       ).equals(true);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const shape = { batches: 40, recordsEach: 1, valueBytes: 400 };
 /** There is room for eight batches, and the log is five times as large. */
@@ -14,7 +14,7 @@ export default defineCase({
   async run({ client, expect, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, shape);
+    await fillPartition(client, topic, shape);
     await client.fetchAll(topic, 0);
 
     const limits = [

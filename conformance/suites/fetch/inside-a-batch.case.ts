@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { type Content, contents } from '../../testkit/records/batches.ts';
-import { continuesAt, fill } from '../../testkit/records/fetches.ts';
+import { continuesAt, fillPartition } from '../../testkit/records/fetches.ts';
 import type { ParsedBatch } from '../../wire/parsed.ts';
 
 /** The offset after the batch, or 0 without one. */
@@ -19,7 +19,7 @@ export default defineCase({
   async run({ client, expect, axis, evidence, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 3, recordsEach: 5 });
+    await fillPartition(client, topic, { batches: 3, recordsEach: 5 });
     const options = { version: versionAt(client, 'Fetch', axis.version), maxWaitMs: 0 };
     // The broker decides how many batches a response contains; the rest is fetched again.
     const whole: ParsedBatch[] = [];
@@ -32,7 +32,7 @@ export default defineCase({
         .orStop();
       whole.push(...batches);
     }
-    await eachExample(sequence(0n, 15n), async (offset) => {
+    await eachExample(numberRange(0n, 15n), async (offset) => {
       const [first] = (await client.fetch(topic, 0, offset, options)).batches;
       expect('FET-016', continuesAt(first, offset), `first offset of a Fetch at ${offset}`).equals(offset);
       if (!first) return;

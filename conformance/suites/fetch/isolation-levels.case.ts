@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fill, offsetsOf } from '../../testkit/records/fetches.ts';
+import { fillPartition, offsetsInResponse } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/isolation-levels',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = versionAt(client, 'Fetch', axis.version);
     await eachExample(
       [
@@ -26,9 +26,12 @@ export default defineCase({
           `aborted transactions at level ${isolationLevel}`,
           'detail',
         ).oneOf(allowed);
-        expect('FET-027', offsetsOf(result).length, `records at level ${isolationLevel}`, 'records').equals(
-          2,
-        );
+        expect(
+          'FET-027',
+          offsetsInResponse(result).length,
+          `records at level ${isolationLevel}`,
+          'records',
+        ).equals(2);
         const { partition } = await client.fetch(topic, 0, 2n, { version, isolationLevel, maxWaitMs: 0 });
         const what = `aborted transactions at the end of the log at level ${isolationLevel}`;
         expect('FET-027', partition.abortedTransactions, what, 'detail').oneOf(allowed);

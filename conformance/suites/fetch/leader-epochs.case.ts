@@ -5,8 +5,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { fill, offsetsOf } from '../../testkit/records/fetches.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fillPartition, offsetsInResponse } from '../../testkit/records/fetches.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -19,13 +19,13 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const asked = client.version('Metadata', 9);
     const epochOf = (answer: MetadataResponse): number =>
       ((topicNamed(answer, topic)?.partitions as readonly Tree[] | undefined)?.[0]?.leaderEpoch ??
         -1) as number;
     const epoch = epochOf(
-      await metadataUntil(client, asked, byName(asked, [topic]), (answer) => epochOf(answer) >= 0),
+      await metadataUntil(client, asked, metadataRequest(asked, [topic]), (answer) => epochOf(answer) >= 0),
     );
 
     const version = Number(axis.version);
@@ -35,7 +35,7 @@ export default defineCase({
       const result = await ask(accepted);
       expect(
         'FET-010.2',
-        [result.errorCode, offsetsOf(result).length],
+        [result.errorCode, offsetsInResponse(result).length],
         `error code and records with epoch ${accepted}`,
         ['error', 'records'],
       ).equals([NONE, 2]);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor, fillPartition } from '../../testkit/records/fetches.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 /** Less than a batch, a few batches and a part of the next, and more than the log. */
@@ -27,7 +27,7 @@ export default defineCase({
     const name = topicName();
     const { topicId: id, others } = await createWithOneLeader(context, name, 2);
     const indexes = [0, others[0]!];
-    const sent = await fill(client, name, { batches: 6, recordsEach: 2, valueBytes: 300 });
+    const sent = await fillPartition(client, name, { batches: 6, recordsEach: 2, valueBytes: 300 });
     for (const bytes of sent) await client.store(name, others[0]!, bytes);
     const log = await client.fetchAll(name, 0);
     const [records, logBytes] = [contents(log), sum(log.map(({ bytes }) => bytes.length))];
@@ -43,8 +43,8 @@ export default defineCase({
       const limits = { minBytes, maxBytes, maxWaitMs: isReady ? maxWaitMs : 100 };
 
       const began = (await client.now()).monotonicMs;
-      const rows = partitionsOf(
-        await client.call('Fetch', version, fetchMany(version, { name, id }, asked, limits)),
+      const rows = fetchedPartitions(
+        await client.call('Fetch', version, fetchRequestFor(version, { name, id }, asked, limits)),
       );
       const elapsedMs = (await client.now()).monotonicMs - began;
       if (isReady)

@@ -5,7 +5,12 @@
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fetchMany, fill, offsetsIn, partitionsOf } from '../../testkit/records/fetches.ts';
+import {
+  fetchedPartitions,
+  fetchRequestFor,
+  fillPartition,
+  offsetsInPartition,
+} from '../../testkit/records/fetches.ts';
 import { readBatches } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -20,7 +25,7 @@ export default defineCase({
     const name = topicName();
     const { topicId, others } = await createWithOneLeader(context, name, 2);
     const other = others[0]!;
-    const sent = await fill(client, name, { batches: 12, recordsEach: 2, valueBytes: 300 });
+    const sent = await fillPartition(client, name, { batches: 12, recordsEach: 2, valueBytes: 300 });
     for (const bytes of sent) await client.store(name, other, bytes);
     const version = versionAt(client, 'Fetch', axis.version);
     const limit = Number(axis.limit);
@@ -29,9 +34,9 @@ export default defineCase({
       const answer = await client.call(
         'Fetch',
         version,
-        fetchMany(version, { name, id: topicId }, asked, { maxBytes }),
+        fetchRequestFor(version, { name, id: topicId }, asked, { maxBytes }),
       );
-      return asked.map(({ index }) => partitionsOf(answer).get(index)?.records ?? new Uint8Array(0));
+      return asked.map(({ index }) => fetchedPartitions(answer).get(index)?.records ?? new Uint8Array(0));
     };
 
     // Only partition_max_bytes limits these requests.
@@ -48,7 +53,7 @@ export default defineCase({
     // Only max_bytes limits this one.
     const all = await ask(limit, 1_000_000, 1_000_000);
     for (const records of [...each, ...all]) {
-      const offsets = offsetsIn({ records });
+      const offsets = offsetsInPartition({ records });
       expect('FET-006', offsets, 'offsets in the complete batches').equals(
         offsets.map((_, at) => BigInt(at)),
       );
@@ -60,7 +65,7 @@ export default defineCase({
     }
     const total = all.reduce((sum, records) => sum + records.length, 0);
     expect('FET-005', total, 'bytes of the whole response', 'detail').atMost(limit);
-    const served = all.flatMap((records) => offsetsIn({ records }));
+    const served = all.flatMap((records) => offsetsInPartition({ records }));
     expect('FET-005', served.length, 'records in the complete batches of the response').atLeast(1);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor, fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/negative-limits',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const name = topicName();
     const { topicId } = await client.createTopic(name);
-    await fill(client, name, { batches: 2, recordsEach: 1 });
+    await fillPartition(client, name, { batches: 2, recordsEach: 1 });
     const version = versionAt(client, 'Fetch', axis.version);
     await eachExample(
       [
@@ -20,8 +20,11 @@ export default defineCase({
       ] as const,
       async ([field, limits]) => {
         const asked = [{ index: 0, offset: 0n, ...limits.partition }];
-        const body = fetchMany(version, { name, id: topicId }, asked, { maxWaitMs: 0, ...limits.request });
-        const partition = partitionsOf(await client.call('Fetch', version, body)).get(0);
+        const body = fetchRequestFor(version, { name, id: topicId }, asked, {
+          maxWaitMs: 0,
+          ...limits.request,
+        });
+        const partition = fetchedPartitions(await client.call('Fetch', version, body)).get(0);
         expect('FET-032', partition?.errorCode, `error code with ${field} −1`).isError(
           'UNKNOWN_SERVER_ERROR',
         );

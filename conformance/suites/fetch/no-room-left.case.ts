@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
-import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor, fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/no-room-left',
@@ -17,13 +17,13 @@ export default defineCase({
     const name = topicName();
     const { topicId: id, others } = await createWithOneLeader(context, name, 2);
     const other = others[0]!;
-    const [sent] = await fill(client, name, { batches: 1, recordsEach: 2, valueBytes: 300 });
+    const [sent] = await fillPartition(client, name, { batches: 1, recordsEach: 2, valueBytes: 300 });
     await client.store(name, other, sent!);
     const version = client.version('Fetch', 12);
     const asked = [0, other].map((index) => ({ index, offset: 0n, maxBytes: 1_000_000 }));
     await eachExample([1, sent!.length], async (maxBytes) => {
-      const body = fetchMany(version, { name, id }, asked, { maxBytes });
-      const rows = partitionsOf(
+      const body = fetchRequestFor(version, { name, id }, asked, { maxBytes });
+      const rows = fetchedPartitions(
         await client.call('Fetch', version, { ...body, isolationLevel: Number(axis.isolationLevel) }),
       );
       // A broker that ignores max_bytes never runs out of room.

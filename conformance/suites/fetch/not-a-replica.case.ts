@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/not-a-replica',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();
     const { topicId } = await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const body = fetchBody(version, { topic, id: topicId, partition: 0, offset: 0n, maxWaitMs: 0 });
     const result = readFetch(await client.call('Fetch', version, { ...body, replicaId: 4_711 }));

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/outside-the-log',
@@ -12,7 +12,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 2, recordsEach: 3 });
+    await fillPartition(client, topic, { batches: 2, recordsEach: 3 });
     const version = versionAt(client, 'Fetch', axis.version);
     await eachExample([-1n, -2n, 7n, 9_223_372_036_854_775_807n], async (offset) => {
       const result = await client.fetch(topic, 0, offset, { version, maxWaitMs: 500 });

@@ -6,7 +6,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fetchMany, fill, offsetsIn, partitionsOf } from '../../testkit/records/fetches.ts';
+import {
+  fetchedPartitions,
+  fetchRequestFor,
+  fillPartition,
+  offsetsInPartition,
+} from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/progress',
@@ -21,7 +26,7 @@ export default defineCase({
     const name = topicName();
     const { topicId, others } = await createWithOneLeader(context, name, 3);
     const [atEnd, withData] = others as [number, number];
-    const [sent] = await fill(client, name, { batches: 1, recordsEach: 4, valueBytes: 2_000 });
+    const [sent] = await fillPartition(client, name, { batches: 1, recordsEach: 4, valueBytes: 2_000 });
     await client.store(name, atEnd, sent!);
     await client.store(name, withData, sent!);
 
@@ -32,16 +37,16 @@ export default defineCase({
       { index: withData, offset: 0n, maxBytes: limit },
       { index: 0, offset: 0n, maxBytes: limit },
     ];
-    const body = fetchMany(version, { name, id: topicId }, asked, {
+    const body = fetchRequestFor(version, { name, id: topicId }, asked, {
       maxBytes: limit,
       minBytes: 1,
       maxWaitMs: 2_000,
     });
-    const partitions = partitionsOf(await client.call('Fetch', version, body));
+    const partitions = fetchedPartitions(await client.call('Fetch', version, body));
     const bytesOf = (index: number): number =>
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
 
-    const served = offsetsIn(partitions.get(withData)).length;
+    const served = offsetsInPartition(partitions.get(withData)).length;
     expect(
       'FET-004',
       served,

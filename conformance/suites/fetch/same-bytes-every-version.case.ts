@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, records } from '../../testkit/records/batches.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
     const range = client.versions('Fetch')!;
     const newest = await client.fetch(topic, 0, 0n, { version: range.max, maxWaitMs: 0 });
     const oldest = codec === 'zstd' ? 10 : 4; // Clients below version 10 need not support zstd.
-    await eachExample(sequence(Math.max(range.min, oldest), range.max + 1), async (version) => {
+    await eachExample(numberRange(Math.max(range.min, oldest), range.max + 1), async (version) => {
       const result = await client.fetch(topic, 0, 0n, { version, maxWaitMs: 0 });
       expect('FET-015', contents(result.batches), `records in version ${version}`, 'records').equals(
         contents(newest.batches),

@@ -1,7 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { fetchMany, fill, offsetsOf, partitionsOf } from '../../testkit/records/fetches.ts';
+import {
+  fetchedPartitions,
+  fetchRequestFor,
+  fillPartition,
+  offsetsInResponse,
+} from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/sessions-declined',
@@ -16,7 +21,7 @@ export default defineCase({
     // session id 0. Both must get a full response.
     const topic = topicName();
     const { topicId: id } = await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const ask = async (sessionId: number, sessionEpoch: number) => {
       const body = fetchBody(version, { topic, id, partition: 0, offset: 0n, maxWaitMs: 0 });
@@ -33,7 +38,7 @@ export default defineCase({
     ).equals([NONE, 0]);
     expect(
       'FET-025.3',
-      offsetsOf(readFetch(sessionless)).length,
+      offsetsInResponse(readFetch(sessionless)).length,
       'records of a sessionless fetch',
       'records',
     ).equals(2);
@@ -41,9 +46,11 @@ export default defineCase({
       { index: 0, offset: 2n },
       { index: 1_000, offset: 0n },
     ];
-    const withoutRecords = fetchMany(version, { name: topic, id }, asked, { maxWaitMs: 0 });
+    const withoutRecords = fetchRequestFor(version, { name: topic, id }, asked, { maxWaitMs: 0 });
     await eachExample([-1, 0], async (sessionEpoch) => {
-      const answered = partitionsOf(await client.call('Fetch', version, { ...withoutRecords, sessionEpoch }));
+      const answered = fetchedPartitions(
+        await client.call('Fetch', version, { ...withoutRecords, sessionEpoch }),
+      );
       const what = `partitions without records in the response to session epoch ${sessionEpoch}`;
       expect('FET-025.3', [...answered.keys()].sort(), what).equals([0, 1_000]);
     });
@@ -51,7 +58,7 @@ export default defineCase({
     expect('FET-025.1', opened.sessionId, 'session id').atLeast(0);
     expect(
       'FET-025.3',
-      offsetsOf(readFetch(opened)).length,
+      offsetsInResponse(readFetch(opened)).length,
       'records of the fetch that requests a session',
       'records',
     ).equals(2);

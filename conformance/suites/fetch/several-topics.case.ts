@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
-import { valuesOf } from '../../testkit/cluster/replicas.ts';
+import { recordValues } from '../../testkit/cluster/replicas.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import {
-  entriesOf,
-  filledTopics,
+  createFilledTopics,
   hasRetriable,
   type Layout,
-  resultsFor,
+  requestTopicsFor,
+  resultsForPartition,
 } from '../../testkit/records/several-topics.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
@@ -31,24 +31,24 @@ export default defineCase({
     };
     const answered: Layout = { ...asked, number: 'partitionIndex' };
     const body = fetchBody(version, { topic: '', id: '', partition: 0, offset: 0n });
-    await context.eachExample(await filledTopics(context), async (places) => {
-      const topics = entriesOf(places, asked, () => ({ fetchOffset: 0n, partitionMaxBytes: 100_000 }));
+    await context.eachExample(await createFilledTopics(context), async (places) => {
+      const topics = requestTopicsFor(places, asked, () => ({ fetchOffset: 0n, partitionMaxBytes: 100_000 }));
       const { responses } = await client.eventually(
         async () => await client.call('Fetch', version, { ...body, topics }),
         (answer) => !hasRetriable(places, answered, answer.responses),
       );
       await context.eachExample(places, async (place) => {
-        const results = resultsFor(place, answered, responses);
+        const results = resultsForPartition(place, answered, responses);
         const found = results.map(({ errorCode, highWatermark }) => [errorCode, highWatermark]);
         expect('FET-041', found, `error code and high watermark of ${place.label}`, 'error')
           .equals([[0, BigInt(place.count)]])
           .orStop();
         const bytes = (results[0]!.records ?? new Uint8Array(0)) as Uint8Array;
-        const values = valuesOf(parseBatches(bytes, { tolerant: true }));
+        const values = recordValues(parseBatches(bytes, { tolerant: true }));
         // A broker may leave the records of some partitions to the next Fetch.
         if (values.length === 0) return;
         expect('FET-041', values, `records of ${place.label}`, 'records').equals(
-          valuesOf(parseBatches(place.bytes)),
+          recordValues(parseBatches(place.bytes)),
         );
         evidence('read');
       });

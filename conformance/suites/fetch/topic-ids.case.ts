@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { fill, offsetsOf } from '../../testkit/records/fetches.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fillPartition, offsetsInResponse } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/topic-ids',
@@ -14,7 +14,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     const first = await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const ask = async (id: string) =>
       readFetch(
@@ -27,7 +27,7 @@ export default defineCase({
     const served = await ask(first.topicId);
     expect(
       'FET-014',
-      [served.errorCode, offsetsOf(served).length],
+      [served.errorCode, offsetsInResponse(served).length],
       'error code and records under its own id',
       ['error', 'records'],
     ).equals([NONE, 2]);
@@ -39,10 +39,10 @@ export default defineCase({
     await metadataUntil(
       client,
       asked,
-      byName(asked, [topic]),
+      metadataRequest(asked, [topic]),
       (answer) => topicNamed(answer, topic)?.topicId === second.topicId,
     );
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     await eachExample(
       [
         ['the old id', first.topicId],

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -17,7 +17,7 @@ export default defineCase({
     const follower = await joinCluster(context);
     // The fake follower never fetches, so the high watermark stays at 0 while the log ends at 3. A Fetch
     // between these offsets gets neither records nor an error.
-    await createOn(context, topic, [cluster.nodes[0]!, follower.id]);
+    await createOnBrokers(context, topic, [cluster.nodes[0]!, follower.id]);
     await client.store(topic, 0, batch(records(3, await wallClock(client))), { acks: 1 });
     const answerAt = async (offset: bigint): Promise<unknown[]> => {
       const answer = await client.fetch(topic, 0, offset, { maxWaitMs: 0 });

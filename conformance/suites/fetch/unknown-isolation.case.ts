@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/unknown-isolation',
@@ -13,7 +13,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const asked = { topic, id: '', partition: 0, offset: 0n, isolationLevel: Number(axis.level) };
     const connection = await client.connect();

@@ -8,9 +8,9 @@ import { defineCase } from '../../case.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fetchMany } from '../../testkit/records/fetches.ts';
+import { fetchRequestFor } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
+import { longWaitMs, oneRecordBatch, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 
 /** A topic id that no broker creates, because only one bit is set. */
@@ -40,12 +40,12 @@ export default defineCase({
       const known = withKnown ? [{ index: 0, offset: 0n }] : [];
       if (axis.unknown === 'partition') {
         const both = [...known, { index: 1, offset: 0n }];
-        return fetchMany(version, { name, id: topicId }, both, { maxWaitMs });
+        return fetchRequestFor(version, { name, id: topicId }, both, { maxWaitMs });
       }
       const missing = { name: topicName('missing'), id: noTopicId };
-      const body = fetchMany(version, missing, [{ index: 0, offset: 0n }], { maxWaitMs });
+      const body = fetchRequestFor(version, missing, [{ index: 0, offset: 0n }], { maxWaitMs });
       if (!withKnown) return body;
-      const { topics } = fetchMany(version, { name, id: topicId }, known);
+      const { topics } = fetchRequestFor(version, { name, id: topicId }, known);
       return { ...body, topics: [...topics!, ...body.topics!] };
     };
     /** The error codes of the response, and the time until it came. */
@@ -71,7 +71,7 @@ export default defineCase({
     });
 
     await connection.send('Fetch', version, requestOf(longWaitMs, true));
-    await client.store(name, 0, await aBatch(client));
+    await client.store(name, 0, await oneRecordBatch(client));
     const reply = await connection.receive(patienceMs);
     const response = expectResponse<'Fetch'>(
       expect,

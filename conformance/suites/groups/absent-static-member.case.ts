@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 
 const rebalanceTimeoutMs = 4_000;
 
@@ -21,7 +21,7 @@ export default defineCase({
       { instanceId: 'absent', rebalanceTimeoutMs },
       { instanceId: 'present', rebalanceTimeoutMs },
     );
-    present!.options = { ...present!.options, protocols: [{ name: 'range', metadata: bytes('') }] };
+    present!.options = { ...present!.options, protocols: [{ name: 'range', metadata: encodeText('') }] };
     const { errorCode, leader, members } = await present!.join();
     expect('GRP-032.1', [errorCode, leader], 'error code and leader after the rebalance timeout', [
       'error',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis, watchCoordinator } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -21,7 +21,7 @@ export default defineCase({
     await client.createTopic(topic);
     const group = await findGroup(context);
     const requireSameCoordinator = await watchCoordinator(client, group.id);
-    const metadata = subscription(topic);
+    const metadata = encodeSubscription(topic);
     const [a] = await group.stable({ protocols: [{ name: 'range', metadata }] });
     const canList = context.canCheck({ ListGroups: 0 }, 'GRP-023');
     const canDelete = context.canCheck({ DeleteGroups: 0 }, 'GRP-021');
@@ -62,7 +62,7 @@ export default defineCase({
     expect('GRP-022.2', [stable.protocolType, stable.protocolData], 'protocol').equals(['consumer', 'range']);
     const [member] = stable.members as readonly Tree[];
     expect('GRP-022.2', member?.memberMetadata, 'metadata of the member').equals(metadata);
-    expect('GRP-022.2', text(member?.memberAssignment), 'assignment of the member').equals('m0');
+    expect('GRP-022.2', decodeText(member?.memberAssignment), 'assignment of the member').equals('m0');
     expect('GRP-023.1', (await list())?.protocolType, 'protocol type in the list').equals('consumer');
     if (listVersion >= 4) {
       const stableOnly = await list({ statesFilter: ['Stable'] });

@@ -3,7 +3,7 @@ import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 
 export default defineCase({
   id: 'groups/bad-joins',
@@ -18,7 +18,7 @@ export default defineCase({
     const version = Number(axis.version);
     const group = await findGroup(context);
     const member = await group.member();
-    const protocols = [{ name: 'range', metadata: subscription('ktck') }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription('ktck') }];
     const ask = async (groupId: string, sessionTimeoutMs: number): Promise<unknown> => {
       const body = { groupId, sessionTimeoutMs, protocolType: 'consumer', protocols };
       const times = version >= 1 ? { rebalanceTimeoutMs: 10_000 } : {};

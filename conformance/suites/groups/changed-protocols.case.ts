@@ -2,14 +2,14 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 
 /**
  * Returns the options of a member with these protocols. Each subscribes to a topic of its own name, so that
  * their metadata differs.
  */
 const supporting = (...names: readonly string[]): MemberOptions => ({
-  protocols: names.map((name) => ({ name, metadata: subscription(name) })),
+  protocols: names.map((name) => ({ name, metadata: encodeSubscription(name) })),
 });
 
 /**
@@ -51,7 +51,7 @@ export default defineCase({
       expect('GRP-043.1', protocolName, `protocol ${what}`).equals(protocol).orStop();
       const told = members.flatMap(({ joined }) => asList(joined.members)).map(({ metadata }) => metadata);
       expect('GRP-004.2', told, `metadata for the leader ${what}`).equals(
-        members.map(() => subscription(protocol)),
+        members.map(() => encodeSubscription(protocol)),
       );
     }
 

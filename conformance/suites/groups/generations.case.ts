@@ -3,8 +3,8 @@ import { defineCase } from '../../case.ts';
 import { sideIssue } from '../../driver/checks/meaning.ts';
 import { timeToArriveMs } from '../../testkit/cluster/waiting-requests.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
-import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
+import { encodeSubscription, encodeText } from '../../testkit/groups/classic-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -23,13 +23,13 @@ export default defineCase({
     const group = await findGroup(context);
     const members = [];
     for (const name of ['a', 'b', 'c']) {
-      const protocols = [{ name: 'range', metadata: subscription(name) }];
+      const protocols = [{ name: 'range', metadata: encodeSubscription(name) }];
       // Clients of different ages share a group: the last one uses the newest version.
       const joinVersion = name === 'c' ? client.version('JoinGroup') : version;
       members.push(await group.member({ protocols, joinVersion, rebalanceTimeoutMs: 20_000 }));
     }
     const body = { groupId: group.id, sessionTimeoutMs: 10_000, protocolType: 'consumer' };
-    const protocols = [{ name: 'range', metadata: subscription('none') }];
+    const protocols = [{ name: 'range', metadata: encodeSubscription('none') }];
     if (version >= 4) {
       const asking = await group.member();
       const first = await asking.connection.call('JoinGroup', version, {
@@ -69,7 +69,7 @@ export default defineCase({
       ]).equals([first.generationId, 'range', first.leader]);
       // Byte 8 of a subscription is the name of its topic: a, b or c.
       const names = (told as readonly Tree[])
-        .map(({ memberId, metadata }) => `${text(metadata).slice(8, 9)} ${memberId}`)
+        .map(({ memberId, metadata }) => `${decodeText(metadata).slice(8, 9)} ${memberId}`)
         .sort();
       const wanted = answer.memberId === leader ? members.map(({ id }, at) => `${'abc'[at]} ${id}`) : [];
       expect('GRP-004.2', names, `member list returned to member ${index}`).equals(wanted);
@@ -82,20 +82,26 @@ export default defineCase({
     // Otherwise the request of the leader could overtake those of the followers.
     const early = await follower!.poll(await timeToArriveMs(client, () => leader.heartbeat()));
     const ofEarly = { ...sideIssue, ...(early && { after: context.recentExchanges() }) };
-    const own = await leader.sync({ [leader.id]: bytes('for the leader'), [follower!.id]: bytes('\0\xff') });
-    expect('GRP-015', text(own.assignment), 'assignment of the leader').equals('for the leader');
+    const own = await leader.sync({
+      [leader.id]: encodeText('for the leader'),
+      [follower!.id]: encodeText('\0\xff'),
+    });
+    expect('GRP-015', decodeText(own.assignment), 'assignment of the leader').equals('for the leader');
     const other = early ?? (await follower!.receiveSync());
     // A follower that is told to try again has not got a wrong assignment.
     if (early?.errorCode !== REBALANCE_IN_PROGRESS)
-      expect('GRP-015', text(other.assignment), 'assignment of a follower', ofEarly).equals('\0\xff');
+      expect('GRP-015', decodeText(other.assignment), 'assignment of a follower', ofEarly).equals('\0\xff');
     const none = await forgotten!.receiveSync();
     expect(
       'GRP-015',
-      text(none.assignment),
+      decodeText(none.assignment),
       'assignment of a member that the leader left out',
       sideIssue,
     ).equals('');
-    const later = [text((await follower!.sync()).assignment), text((await forgotten!.sync()).assignment)];
+    const later = [
+      decodeText((await follower!.sync()).assignment),
+      decodeText((await forgotten!.sync()).assignment),
+    ];
     expect('GRP-015', later, 'assignments of both followers after the SyncGroup of the leader', {
       isSideIssue: later[0] === '\0\xff',
     }).equals(['\0\xff', '']);

@@ -3,14 +3,14 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
 const short = { ...long, sessionTimeoutMs: shortSessionMs };
 /** Far more than the short session, and far less than the rebalance timeout. */
 const patienceMs = 40_000;
-const changedProtocols = [{ name: 'range', metadata: subscription('changed') }];
+const changedProtocols = [{ name: 'range', metadata: encodeSubscription('changed') }];
 
 export default defineCase({
   id: 'groups/gone-in-a-rebalance',

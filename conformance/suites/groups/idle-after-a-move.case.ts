@@ -5,10 +5,10 @@ import { writeBeside } from '../../driver/client/stuck-coordinator.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { preparation } from '../../driver/waits.ts';
-import { electingApis, steadyReplicas } from '../../testkit/admin/move-leader.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
-import { commitRequest, offsetFetchRequest, offsetsOf } from '../../testkit/groups/commits.ts';
+import { electingApis, longLagSettings } from '../../testkit/admin/move-leader.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { listedPartitions, partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
+import { commitRequest, offsetFetchRequest, topicsToCommit } from '../../testkit/groups/commits.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -40,14 +40,15 @@ async function prefer(
   const partitions = indexes.map((partitionIndex) => ({ partitionIndex, replicas }));
   const body = { timeoutMs: 30_000, topics: [{ name: offsetsTopic, partitions }] };
   const { responses } = await client.call('AlterPartitionReassignments', 0, body);
-  if (onlyRow(responses)?.errorCode !== NONE) untestable(`the subject does not reassign ${offsetsTopic}`);
+  if (onlyPartition(responses)?.errorCode !== NONE)
+    untestable(`the subject does not reassign ${offsetsTopic}`);
 }
 
 /** Sends a commit of each group, and returns the connections on which they wait. */
 async function sendCommits(context: Context, groups: readonly string[], node: number): Promise<Connection[]> {
   const connections: Connection[] = [];
   for (const groupId of groups) {
-    const [api, version, body] = commitRequest(context, groupId, offsetsOf(context.topicName(), 0, 1n));
+    const [api, version, body] = commitRequest(context, groupId, topicsToCommit(context.topicName(), 0, 1n));
     const connection = await context.client.connect(node);
     await connection.send(api, version, body as Tree);
     connections.push(connection);
@@ -80,7 +81,7 @@ async function moveGroups(
 
   const leadsAll = async (): Promise<boolean> => {
     await client.call('ElectLeaders', election);
-    return (await partitionsOf(client, offsetsTopic)).every(({ leaderId }) => leaderId === to);
+    return (await listedPartitions(client, offsetsTopic)).every(({ leaderId }) => leaderId === to);
   };
   await client.waitFor(preparation(`the election of broker ${to}`), leadsAll, Boolean);
   for (const connection of waiting) await connection.close();
@@ -130,7 +131,7 @@ export default defineCase({
   nodes: 3,
   needs: ['pause'],
   config: {
-    ...steadyReplicas,
+    ...longLagSettings,
     'auto.leader.rebalance.enable': 'false',
     'offsets.topic.num.partitions': '50',
     'replica.fetch.backoff.ms': '10',
@@ -146,7 +147,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     await storeOffsets(client, topic, [{ topic, offset: 0n }]);
-    const groups = groupsOf(topic, (await partitionsOf(client, offsetsTopic)).length);
+    const groups = groupsOf(topic, (await listedPartitions(client, offsetsTopic)).length);
     if (groups.length === 0) untestable(`the subject has no topic ${offsetsTopic}`);
 
     for (let move = 0; move < moves[client.clock]; move++) {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 
 export default defineCase({
   id: 'groups/join-again',
@@ -39,11 +39,11 @@ export default defineCase({
       'cluster-state',
     ]).equals([0, generation]);
     expect('GRP-005.1', await leader.heartbeat(), 'Heartbeat of the leader after it').isError('NONE');
-    const assignment = text((await follower.sync()).assignment);
+    const assignment = decodeText((await follower.sync()).assignment);
     expect('GRP-005.1', assignment, 'assignment of the follower').equals(`m${place}`);
 
     // The new subscription has the same length, so the coordinator has to compare the bytes.
-    follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] };
+    follower.options = { protocols: [{ name: 'range', metadata: encodeSubscription('KTCK') }] };
     await follower.sendJoin();
     const changed = await leader.heartbeatUntilError();
     expect('GRP-005.2', changed, 'Heartbeat after a follower changed its topics').isError(

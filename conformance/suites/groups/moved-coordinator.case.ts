@@ -7,17 +7,17 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { endAfterTimeout, preparation } from '../../driver/waits.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { elsewhere } from '../../testkit/cluster/coordinator.ts';
-import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { coordinatorMovedErrors } from '../../testkit/cluster/coordinator.ts';
+import { listedPartitions, partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import {
-  endedWith,
+  finalErrorOfEndTxn,
   newProducer,
   openProducer,
-  settled,
+  retryUntilFinal,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -45,7 +45,7 @@ class CoordinatorMoves {
     const { client, cluster, untestable } = this.#context;
     const name = keyType === 'group' ? '__consumer_offsets' : '__transaction_state';
     const former = await client.coordinatorOf(keyType, id);
-    const partitions = await partitionsOf(client, name);
+    const partitions = await listedPartitions(client, name);
     const found = partitions.find((one) => one.partitionIndex === partitionOfKey(id, partitions.length));
     if (found === undefined) return untestable(`the subject has no topic ${name}`);
     const { partitionIndex, replicaNodes } = found;
@@ -76,7 +76,7 @@ class CoordinatorMoves {
   async #reassign({ name, ...partition }: Reassignment): Promise<boolean> {
     const body = { timeoutMs: 30_000, topics: [{ name, partitions: [partition] }] };
     const answer = await this.#context.client.call('AlterPartitionReassignments', 0, body);
-    return onlyRow(answer.responses)?.errorCode === 0;
+    return onlyPartition(answer.responses)?.errorCode === 0;
   }
 }
 
@@ -90,7 +90,7 @@ const ofNextCoordinator = ['NONE', 'COORDINATOR_LOAD_IN_PROGRESS', 'UNKNOWN_MEMB
 async function offsetAtCoordinator({ client }: Context, groupId: string, name: string): Promise<unknown> {
   const connection = await client.connect(await client.coordinatorOf('group', groupId));
   const body = { groupId, topics: [{ name, partitionIndexes: [0] }] };
-  return onlyRow((await connection.call('OffsetFetch', client.version('OffsetFetch', 7), body)).topics)
+  return onlyPartition((await connection.call('OffsetFetch', client.version('OffsetFetch', 7), body)).topics)
     ?.committedOffset;
 }
 
@@ -125,7 +125,7 @@ async function checkMoves(context: Context, moves: CoordinatorMoves): Promise<vo
     id: member!.id,
     generation: member!.generation,
   });
-  const committed = await settled(client, async () => ({ errorCode: await moved.commit(topic, 2n) }));
+  const committed = await retryUntilFinal(client, async () => ({ errorCode: await moved.commit(topic, 2n) }));
   expect('GRP-035.2', committed.errorCode, 'error code of OffsetCommit of the member at the next coordinator')
     .isError('NONE')
     .orStop();
@@ -159,12 +159,12 @@ async function checkMoves(context: Context, moves: CoordinatorMoves): Promise<vo
       'TXN-032',
       await client.eventually(look, (code) => forwards || code !== NONE),
       'error code of AddPartitionsToTxn at the former coordinator',
-    ).isOneOfErrors(forwards ? [...elsewhere, 'NONE'] : retriable);
+    ).isOneOfErrors(forwards ? [...coordinatorMovedErrors, 'NONE'] : retriable);
     producer = await newProducer(context, { timeoutMs });
     producer.goOnAs(former);
     expect(
       'TXN-032',
-      await endedWith(client, producer, value === 'b'),
+      await finalErrorOfEndTxn(client, producer, value === 'b'),
       'error code of EndTxn at the next coordinator',
     )
       .isError('NONE')

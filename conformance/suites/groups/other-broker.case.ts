@@ -5,11 +5,11 @@ import type { Client } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis, watchCoordinator } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -26,7 +26,7 @@ const hasOffset =
 /** A broker that does not know the group would answer each of these differently. */
 function withMember(client: Client, member: Member, name: string): Row[] {
   const { groupId, id: memberId, generation: generationId } = member;
-  const protocols = [{ name: 'range', metadata: subscription(name) }];
+  const protocols = [{ name: 'range', metadata: encodeSubscription(name) }];
   const asked = [{ name, partitionIndexes: [0] }];
   const topics = [{ name, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] }];
   const commit = { groupId, memberId, generationIdOrMemberEpoch: generationId, topics };
@@ -73,7 +73,7 @@ function withoutMember(client: Client, groupId: string, name: string): Row[] {
 /** The state of the group or its offset, if the response has one. */
 function resultIn(response: Tree): unknown {
   const group = asList(response.groups)[0] ?? response;
-  return group.groupState ?? onlyRow(group.topics)?.committedOffset ?? null;
+  return group.groupState ?? onlyPartition(group.topics)?.committedOffset ?? null;
 }
 
 /**

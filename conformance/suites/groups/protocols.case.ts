@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 
-const metadata = subscription('ktck');
+const metadata = encodeSubscription('ktck');
 const supporting = (...names: readonly string[]): MemberOptions => ({
   protocols: names.map((name) => ({ name, metadata })),
 });

@@ -2,8 +2,8 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
-import { describeSorted } from '../../testkit/groups/describe-groups.ts';
+import { encodeText, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
+import { describeGroup } from '../../testkit/groups/describe-groups.ts';
 
 const nobody = 'ktck-nobody';
 
@@ -21,8 +21,8 @@ async function stableGroup(context: CaseContext) {
   const group = await findGroup(context);
   const members = await group.stable({}, {});
   const leader = members.find(({ id, joined }) => joined.leader === id) ?? members[0]!;
-  const other = { [leader.id]: bytes('other') };
-  const protocols = [{ name: 'other', metadata: bytes('') }];
+  const other = { [leader.id]: encodeText('other') };
+  const protocols = [{ name: 'other', metadata: encodeText('') }];
   const refusals: Omit<Refusal, 'id'>[] = [
     {
       what: 'JoinGroup with an unknown member id',
@@ -60,7 +60,7 @@ async function stableGroup(context: CaseContext) {
       send: async () => await leader.heartbeat({ generationId: leader.generation + 1 }),
     },
   ];
-  return { leader, refusals: refusals.map(withId), read: async () => await describeSorted(group) };
+  return { leader, refusals: refusals.map(withId), read: async () => await describeGroup(group) };
 }
 
 /** Prepares the requests that must not create a group. */

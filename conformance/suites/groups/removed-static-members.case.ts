@@ -3,7 +3,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { describeSorted } from '../../testkit/groups/describe-groups.ts';
+import { describeGroup } from '../../testkit/groups/describe-groups.ts';
 
 /** Prepares a stable group of two static members, and the LeaveGroup requests that it must refuse. */
 async function groupOfStaticMembers(context: CaseContext) {
@@ -35,7 +35,7 @@ async function groupOfStaticMembers(context: CaseContext) {
       send: async () => await leave(staying!.id, 'removed'),
     },
   ];
-  return { staying, removed, leave, refusals, read: async () => await describeSorted(group) };
+  return { staying, removed, leave, refusals, read: async () => await describeGroup(group) };
 }
 
 export default defineCase({

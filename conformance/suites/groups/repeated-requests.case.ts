@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 
 /** A broker may never answer the request that it has read first. */
 const pollMs = 500;
@@ -68,18 +68,21 @@ export default defineCase({
     const second = await reconnected(follower);
     await second.sendSync();
     const earlySync = await group.responseUnlessWaiting(second, 'SyncGroup');
-    await leader.mustSync({ [leader.id]: bytes('leader'), [follower.id]: bytes('follower') });
+    await leader.mustSync({ [leader.id]: encodeText('leader'), [follower.id]: encodeText('follower') });
     const synced = earlySync ?? (await second.receiveSync());
     if (synced.errorCode !== 0 && (await follower.poll(pollMs))?.errorCode === 0)
       untestable('the first SyncGroup has returned the assignment');
-    expect('GRP-041.1', [synced.errorCode, text(synced.assignment)], 'SyncGroup on the second connection', [
-      'error',
-    ]).equals([0, 'follower']);
+    expect(
+      'GRP-041.1',
+      [synced.errorCode, decodeText(synced.assignment)],
+      'SyncGroup on the second connection',
+      ['error'],
+    ).equals([0, 'follower']);
 
-    const own = await leader.sync({ [leader.id]: bytes('other'), [follower.id]: bytes('other') });
+    const own = await leader.sync({ [leader.id]: encodeText('other'), [follower.id]: encodeText('other') });
     expect(
       'GRP-041.3',
-      [text(own.assignment), text((await second.sync()).assignment)],
+      [decodeText(own.assignment), decodeText((await second.sync()).assignment)],
       'assignments after a second SyncGroup of the leader',
     ).equals(['leader', 'follower']);
   },

@@ -4,8 +4,8 @@ import type { Connection } from '../../driver/client/client.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import type { Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -58,7 +58,7 @@ class Consumer {
     const { members = [], protocolName = null, generationId } = member.joined;
     const assignments = members.map(({ memberId }) => ({
       memberId,
-      assignment: bytes(`${generationId} ${memberId}`),
+      assignment: encodeText(`${generationId} ${memberId}`),
     }));
     return member.syncRequest(version, protocolName, { assignments });
   }
@@ -70,7 +70,7 @@ class Consumer {
     if (errorCode === UNKNOWN_MEMBER_ID) this.member.id = '';
     if (this.#next === 'JoinGroup') this.member.took(response);
     if (errorCode !== NONE) this.assignment = undefined;
-    else if (this.#next === 'SyncGroup') this.assignment = text(response.assignment);
+    else if (this.#next === 'SyncGroup') this.assignment = decodeText(response.assignment);
     this.#next = errorCode !== NONE ? 'JoinGroup' : this.#next === 'JoinGroup' ? 'SyncGroup' : 'Heartbeat';
   }
 }

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 
 /** From this version on a leader can be told that there is nothing to assign. */
 const skipsSince = 9;
@@ -19,7 +19,7 @@ export default defineCase({
     const { expect, axis } = context;
     const joinVersion = Number(axis.version);
     const group = await findGroup(context);
-    const [range, other] = ['range', 'other'].map((name) => ({ name, metadata: subscription('ktck') }));
+    const [range, other] = ['range', 'other'].map((name) => ({ name, metadata: encodeSubscription('ktck') }));
     const protocols = [range!, other!];
     const stable = await group.stable(
       ...['one', 'two'].map((instanceId) => ({ instanceId, joinVersion, protocols })),

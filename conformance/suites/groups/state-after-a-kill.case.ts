@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { describeSorted } from '../../testkit/groups/describe-groups.ts';
+import { describeGroup } from '../../testkit/groups/describe-groups.ts';
 
 /**
  * Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew.
@@ -44,7 +44,7 @@ export default defineCase({
       silent: await findGroup(context, 'silent'),
       slow: await findGroup(context, 'slow'),
     };
-    const protocols = [{ name: 'sticky', metadata: subscription(topic) }];
+    const protocols = [{ name: 'sticky', metadata: encodeSubscription(topic) }];
     const [first] = await groups.static.stable(
       { instanceId: 'first', protocols },
       { instanceId: 'second', protocols },
@@ -59,8 +59,8 @@ export default defineCase({
     await groups.slow.stable(slow);
     await groups.silent.stable({ sessionTimeoutMs: silentMs });
     const describe = async (): Promise<unknown> => [
-      await describeSorted(groups.static),
-      await describeSorted(groups.empty),
+      await describeGroup(groups.static),
+      await describeGroup(groups.empty),
     ];
     const described = await describe();
     const fetched = async (): Promise<unknown> => {
@@ -96,7 +96,7 @@ export default defineCase({
     const deleted = await client.call('OffsetDelete', 0, { groupId: groups.static.id, topics });
     expect(
       'GRP-034.1',
-      onlyRow(deleted.topics)?.errorCode,
+      onlyPartition(deleted.topics)?.errorCode,
       'OffsetDelete for the topic of the members',
     ).isError('GROUP_SUBSCRIBED_TO_TOPIC');
     const second = await groups.static.member({ instanceId: 'second', protocols });

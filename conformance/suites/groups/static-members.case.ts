@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
 import type { MemberOptions } from '../../testkit/groups/classic-requests.ts';
 
 const rebalanceTimeoutMs = 10_000;
@@ -43,7 +43,7 @@ async function restartedMembers(context: CaseContext, topic: string) {
       .equals([0, former.generation])
       .orStop();
     const { assignment } = await again.sync();
-    expect('GRP-013.1', text(assignment), `assignment of i${index}`).equals(`m${index}`);
+    expect('GRP-013.1', decodeText(assignment), `assignment of i${index}`).equals(`m${index}`);
     expect('GRP-013.2', await members[2]!.heartbeat(), 'Heartbeat of another member').isError('NONE');
     members[index] = again;
     evidence('restarts');

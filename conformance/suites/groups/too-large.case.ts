@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
-import { commit, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
-import { limitedRecords, tooManyBytes } from '../../testkit/groups/record-limit.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
+import { commitOffsets, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { smallRecordSettings, tooManyBytes } from '../../testkit/groups/record-limit.ts';
 
 const metadataBytes = 4_000;
 
@@ -11,7 +11,7 @@ export default defineCase({
   why: 'State that the coordinator cannot store is lost at its next restart, so it must not be acknowledged.',
   checks: ['GRP-036', 'GOF-020'],
   apis: { ...groupApis, ...offsetApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
-  config: limitedRecords,
+  config: smallRecordSettings,
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -26,12 +26,12 @@ export default defineCase({
       offset: 7n,
       metadata,
     }));
-    for (const code of await commit(client, groupId, offsets))
+    for (const code of await commitOffsets(client, groupId, offsets))
       expect('GOF-020', code, 'error code of a partition', 'error').notEquals(0);
     expect('GOF-020', (await fetchOffset(client, groupId, topic)).committedOffset, 'offset').equals(-1n);
     expect(
       'GOF-020',
-      await commit(client, groupId, offsets.slice(0, 2)),
+      await commitOffsets(client, groupId, offsets.slice(0, 2)),
       'error codes of fewer offsets',
       'error',
     ).equals([0, 0]);
@@ -51,8 +51,8 @@ export default defineCase({
 
     for (const member of [leader, follower]) await member.sendJoin();
     for (const member of [leader, follower]) await member.receiveJoin();
-    await leader.mustSync({ [follower.id]: bytes('small') });
-    expect('GRP-036', (await follower.sync()).assignment, 'the next assignment').equals(bytes('small'));
+    await leader.mustSync({ [follower.id]: encodeText('small') });
+    expect('GRP-036', (await follower.sync()).assignment, 'the next assignment').equals(encodeText('small'));
 
     const protocols = [{ name: 'range', metadata: new Uint8Array(tooManyBytes) }];
     const large = await group.member({ instanceId: 'static', protocols });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { admittedAtOnce } from '../../testkit/groups/classic-member.ts';
-import { subscription } from '../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../testkit/groups/classic-requests.ts';
 
 export default defineCase({
   id: 'groups/unused-id',
@@ -24,7 +24,7 @@ export default defineCase({
       protocolType: 'consumer',
       sessionTimeoutMs: 6_000,
       rebalanceTimeoutMs: 60_000,
-      protocols: [{ name: 'range', metadata: subscription('ktck') }],
+      protocols: [{ name: 'range', metadata: encodeSubscription('ktck') }],
     });
     expect('GRP-024', errorCode, 'JoinGroup of a client that does not continue')
       .isError('MEMBER_ID_REQUIRED')

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { text } from '../../testkit/groups/classic-member.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { decodeText } from '../../testkit/groups/classic-member.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 export default defineCase({
@@ -35,13 +35,16 @@ export default defineCase({
     for (const follower of followers) await follower.sendSync();
     await group.requireWaitingSync(followers[0]!);
     await heartbeatFor(context, beyondSessionMs, [leader]);
-    const assignments = Object.fromEntries(members.map(({ id }) => [id, bytes('late')]));
+    const assignments = Object.fromEntries(members.map(({ id }) => [id, encodeText('late')]));
     await leader.sync(assignments); // If a follower has expired, its own response shows that.
     for (const follower of followers) {
       const { errorCode, assignment } = await follower.receiveSync();
-      expect('GRP-028', [errorCode, text(assignment)], 'a SyncGroup that waited beyond the session timeout', [
-        'error',
-      ])
+      expect(
+        'GRP-028',
+        [errorCode, decodeText(assignment)],
+        'a SyncGroup that waited beyond the session timeout',
+        ['error'],
+      )
         .equals([0, 'late'])
         .orStop();
     }

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { grow, grown } from '../../testkit/admin/create-partitions.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { createPartitions, untilPartitionCount } from '../../testkit/admin/create-partitions.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -33,8 +33,8 @@ export default defineCase({
       if (retry.errorCode !== 0)
         context.noteGap('not-offered', 'the retry of a batch, which the broker did not accept', []);
       if (canCheck({ CreatePartitions: 0 })) {
-        await grow(client, [[topic, 2]]);
-        await grown(client, topic, 2);
+        await createPartitions(client, [[topic, 2]]);
+        await untilPartitionCount(client, topic, 2);
       }
       if (canCheck(offsetApis)) {
         await storeOffsets(client, group, [{ topic, offset: 2n }]);
@@ -48,7 +48,7 @@ export default defineCase({
           await transactional.write(topic, isCommit ? 'committed' : 'aborted');
           if (!isCommit && canCheck({ ...offsetApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 })) {
             await transactional.addOffsets(group);
-            await transactional.commitOffsets(group, offsetsOf(topic, 0, 3n));
+            await transactional.commitOffsets(group, topicsToCommit(topic, 0, 3n));
           }
           await transactional.finish(isCommit);
         }

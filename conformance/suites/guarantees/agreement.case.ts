@@ -9,9 +9,9 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import {
   createTopic,
   deleteTopic,
+  readTopicView,
   topicApis,
   type View,
-  viewOf,
 } from '../../testkit/cluster/durable-topics.ts';
 
 const partitions = 4;
@@ -31,7 +31,7 @@ export default defineCase({
     const brokers = new Brokers(context);
     const topic = topicName();
     const settledAt = async (node: number, isWanted: (view: View) => boolean): Promise<View | undefined> =>
-      await brokers.eventually(async () => await viewOf(brokers, topic, node), isWanted);
+      await brokers.eventually(async () => await readTopicView(brokers, topic, node), isWanted);
 
     await createTopic(brokers, { name: topic, partitions, replicationFactor: 3 });
     const [asked, ...others] = cluster.nodes as [number, ...number[]];

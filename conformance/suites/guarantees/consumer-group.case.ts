@@ -7,9 +7,9 @@ import { otherSettings } from '../../testkit/cluster/other-settings.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
+  consumerProtocolRelease,
   openConsumers,
-  sharedBy,
+  sharedPartitions,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
 
@@ -23,7 +23,7 @@ export default defineCase({
   id: 'guarantees/consumer-group',
   why: 'A new coordinator that has lost the state of a member reassigns partitions that the member still reads.',
   checks: ['GUA-033'],
-  since: consumersSince,
+  since: consumerProtocolRelease,
   nodes: 3,
   needs: ['kill'],
   apis: { ...consumerApis, ...topicApis },
@@ -61,7 +61,7 @@ export default defineCase({
       if ((await beat(newcomer)) === 0) evidence('beatsOfANewMember');
       await client.sleep(betweenBeatsMs);
     }
-    const shared = sharedBy(all);
+    const shared = sharedPartitions(all);
     const errorCodes: unknown[] = [];
     for (const member of members) errorCodes.push(await beat(member));
     const isForgotten = errorCodes.some((errorCode) => errorCode !== 0);

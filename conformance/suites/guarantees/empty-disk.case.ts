@@ -2,14 +2,14 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { Partition, partitionApis, withoutError } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
 /** Returns the leader of the metadata quorum, if a running broker names one. */
 async function quorumLeader(brokers: Brokers): Promise<number | undefined> {
   if (!brokers.client.versions('DescribeQuorum')) return undefined;
   const response = await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1);
-  return succeeded(response?.topics[0]?.partitions[0])?.leaderId;
+  return withoutError(response?.topics[0]?.partitions[0])?.leaderId;
 }
 
 /** Waits until a node other than the lost one leads the metadata quorum, as GUA-012 assumes. */

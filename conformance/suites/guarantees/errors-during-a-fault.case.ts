@@ -5,10 +5,15 @@ import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, isInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, isInSync, readTopicView } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import type { Value } from '../../wire/tree.ts';
-import { ofGroup, ofPartition, ofTransactions, type ValidRequest } from './valid-requests.ts';
+import {
+  groupRequests,
+  partitionRequests,
+  transactionRequests,
+  type ValidRequest,
+} from './valid-requests.ts';
 
 /** A request that waits for a lost replica must not delay the next round for long. */
 const roundMs = 400;
@@ -37,8 +42,8 @@ export default defineCase({
       led: new Partition(brokers, topic),
       followed: new Partition(brokers, topic, other.partition),
     };
-    const ofMembers = await ofGroup(context, roles);
-    const ofCoordinators = [...ofMembers, ...(await ofTransactions(context, roles))];
+    const ofMembers = await groupRequests(context, roles);
+    const ofCoordinators = [...ofMembers, ...(await transactionRequests(context, roles))];
 
     const checked = new Set<string>();
     const check = (api: ValidRequest[0], errorCode: Value): void => {
@@ -79,13 +84,13 @@ export default defineCase({
       const endMs = (await client.now()).monotonicMs + brokers.failoverMs;
       for (let isLast = false; !isLast;) {
         isLast = (await client.now()).monotonicMs > endMs || Boolean(await isOver());
-        await askAll([...(await ofPartition(roles.led, `round ${rounds++}`)), ...ofCoordinators]);
+        await askAll([...(await partitionRequests(roles.led, `round ${rounds++}`)), ...ofCoordinators]);
       }
     };
 
     // A wrong error that needs no fault violates another requirement. The transaction must stay unused until
     // the fault.
-    await askAll([...(await ofPartition(roles.led, 'before')), ...ofMembers], (api, errorCode) => {
+    await askAll([...(await partitionRequests(roles.led, 'before')), ...ofMembers], (api, errorCode) => {
       if (errorCode !== NONE && !faultErrors[api].some((each) => each === errorName(Number(errorCode))))
         checked.add(`${api} ${errorCode}`);
     });
@@ -94,7 +99,7 @@ export default defineCase({
     await askUntil(async () => await roles.led.led());
     await brokers.start(node);
     await askUntil(async () => {
-      const view = await viewOf(brokers, topic, node);
+      const view = await readTopicView(brokers, topic, node);
       return view && isInSync(view);
     });
   },

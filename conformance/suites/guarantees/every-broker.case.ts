@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { isInSync, isListed, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { isInSync, isListed, readTopicView } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
@@ -14,7 +14,7 @@ async function expectGone(
 ): Promise<void> {
   await eachRequiredExample(brokers.running, async (node) => {
     const view = await brokers.eventually(
-      async () => await viewOf(brokers, topic, node),
+      async () => await readTopicView(brokers, topic, node),
       (found) => !isListed(found, lost),
     );
     expect(
@@ -34,7 +34,7 @@ async function expectBack(
 ): Promise<void> {
   await eachRequiredExample(brokers.running, async (node) => {
     const view = await brokers.eventually(
-      async () => await viewOf(brokers, topic, node),
+      async () => await readTopicView(brokers, topic, node),
       (found) => isListed(found, back) && (brokers.hasIncompleteIsr || isInSync(found)),
     );
     expect(

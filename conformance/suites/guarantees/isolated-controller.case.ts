@@ -2,10 +2,10 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { readTopicView, topicApis } from '../../testkit/cluster/durable-topics.ts';
 import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 
 /** Longer than a controller needs to notice that it has lost the others. */
@@ -34,7 +34,7 @@ export default defineCase({
 
     const acknowledged: string[] = [];
     const tryCreation = async (connection: Connection, topic: string): Promise<void> => {
-      const body = { topics: [aTopic(topic)], timeoutMs };
+      const body = { topics: [newTopic(topic)], timeoutMs };
       await connection.send('CreateTopics', client.version('CreateTopics', 7), body);
       const answer = await brokers.answerOn(connection, timeoutMs + 1_000);
       if (asList(answer?.topics)[0]?.errorCode === NONE) acknowledged.push(topic);
@@ -49,7 +49,7 @@ export default defineCase({
     for (const topic of acknowledged)
       for (const node of cluster.nodes) {
         const errorCode = await brokers.eventually(
-          async () => (await viewOf(brokers, topic, node))?.errorCode,
+          async () => (await readTopicView(brokers, topic, node))?.errorCode,
           (code) => code === NONE,
         );
         const what = `error code at broker ${node} for a topic whose creation the isolated broker has acknowledged`;

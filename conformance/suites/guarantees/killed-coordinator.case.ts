@@ -6,8 +6,8 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { type Member, text } from '../../testkit/groups/classic-member.ts';
-import { Commits, commitApis, commitRequest, offsetsOf } from '../../testkit/groups/commits.ts';
+import { decodeText, type Member } from '../../testkit/groups/classic-member.ts';
+import { Commits, commitApis, commitRequest, topicsToCommit } from '../../testkit/groups/commits.ts';
 
 const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */
@@ -42,7 +42,7 @@ async function askAboutMembers(
       expect.undeclared(rule, synced.errorCode, 'error code of SyncGroup').isError('NONE'),
     );
     check('assignment', (rule) =>
-      expect.undeclared(rule, text(synced.assignment), 'assignment').equals(`m${index}`),
+      expect.undeclared(rule, decodeText(synced.assignment), 'assignment').equals(`m${index}`),
     );
     const beat = await coordinator.ask(['Heartbeat', client.version('Heartbeat', 4), name]);
     check('heartbeat', (rule) =>
@@ -50,7 +50,7 @@ async function askAboutMembers(
     );
   }
   const { id: memberId, generation } = members[0]!;
-  const late = commitRequest(brokers, groupId, offsetsOf(topic, 0, 1n), {
+  const late = commitRequest(brokers, groupId, topicsToCommit(topic, 0, 1n), {
     memberId,
     generation: generation - 1,
   });

@@ -7,8 +7,8 @@ import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,
   partitionApis,
-  producedRow,
-  succeeded,
+  producedPartition,
+  withoutError,
 } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { IdempotentProducer, noProducerId } from '../../testkit/producers/idempotent-producer.ts';
@@ -26,8 +26,8 @@ async function recognisesRetries(
     await producerIdFrom(partition.brokers, cluster.nodes[0]!),
   );
   const request = partition.produceRequest(producer.nextBatch([await partition.recordOf('retried')]));
-  const first = succeeded(producedRow(await partition.deliver(request)));
-  const retry = producedRow(await partition.deliver(request));
+  const first = withoutError(producedPartition(await partition.deliver(request)));
+  const retry = producedPartition(await partition.deliver(request));
   if (!first || retry?.errorCode === DUPLICATE_SEQUENCE_NUMBER) return true;
   if (retry?.errorCode !== NONE)
     return expect.undeclared('IDM-001', retry?.errorCode, 'error code of a retry').isError('NONE').passed;
@@ -73,7 +73,9 @@ export default defineCase({
       return errorCode === DUPLICATE_SEQUENCE_NUMBER ? NONE : errorCode;
     };
     const latest = async (): Promise<bigint | undefined> => {
-      const row = await partition.atLeader(async (leader) => succeeded(await partition.listLatest(leader)));
+      const row = await partition.atLeader(async (leader) =>
+        withoutError(await partition.listLatest(leader)),
+      );
       return row?.offset;
     };
 

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { Brokers, onlyRow } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
-import { Partition, partitionApis, producedRow } from '../../testkit/cluster/partition-requests.ts';
+import { Brokers, onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic, readTopicView } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis, producedPartition } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -34,20 +34,23 @@ async function hintsAt(
     node,
     ...partition.produceRequest(await partition.batchOf('misdirected')),
   );
-  const hints = { Produce: hintIn(produced, producedRow(produced)), Fetch: undefined as Hint | undefined };
+  const hints = {
+    Produce: hintIn(produced, producedPartition(produced)),
+    Fetch: undefined as Hint | undefined,
+  };
   if (brokers.client.version('Fetch') >= firstFetchWithEndpoints) {
-    const id = (await viewOf(brokers, topic, node))?.topicId as string | undefined;
+    const id = (await readTopicView(brokers, topic, node))?.topicId as string | undefined;
     const asked = { topic, id: id ?? '', partition: 0, offset: 0n, maxWaitMs: 0, currentLeaderEpoch };
     const body = fetchBody(firstFetchWithEndpoints, asked);
     const fetched = id ? await brokers.ask(node, 'Fetch', firstFetchWithEndpoints, body) : undefined;
-    hints.Fetch = hintIn(fetched, onlyRow(fetched?.responses));
+    hints.Fetch = hintIn(fetched, onlyPartition(fetched?.responses));
   }
   return Object.entries(hints).filter((entry): entry is [string, Hint] => entry[1] !== undefined);
 }
 
 /** What a hint of this broker has to be, by its own Metadata. */
 async function leaderAt({ brokers, topic }: Partition, node: number): Promise<Hint | undefined> {
-  const view = await viewOf(brokers, topic, node);
+  const view = await readTopicView(brokers, topic, node);
   const [found] = view?.partitions ?? [];
   const address = view?.brokers.find(({ id }) => id === found?.leader)?.address;
   return found && address ? { leader: found.leader, leaderEpoch: found.leaderEpoch, address } : undefined;

@@ -6,13 +6,13 @@ import {
   Partition,
   type ProducedRow,
   partitionApis,
-  producedRow,
-  succeeded,
+  producedPartition,
+  withoutError,
 } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
-import { loseAll } from './minority.ts';
+import { loseBrokers } from './minority.ts';
 
 const writes = 3;
 /** Short, so that the cluster has not yet noticed that the others are lost when the leader is killed. */
@@ -38,7 +38,7 @@ async function produceBriefly(
   const connection = await partition.brokers.connect(node);
   if (connection === undefined) return undefined;
   await connection.send(...partition.produceRequest(bytes, { timeoutMs }));
-  return succeeded(producedRow(await partition.brokers.answerOn(connection, 2 * timeoutMs)));
+  return withoutError(producedPartition(await partition.brokers.answerOn(connection, 2 * timeoutMs)));
 }
 
 export default defineCase({
@@ -63,13 +63,13 @@ export default defineCase({
     const { leader } = traffic;
     const connections = await brokers.acceptedConnections(leader, writes);
     const latestAt = async (node: number): Promise<bigint | undefined> =>
-      succeeded(await partition.listLatest(node))?.offset;
+      withoutError(await partition.listLatest(node))?.offset;
     const retried =
       context.canCheck({ InitProducerId: 0 }, 'IDM-001') && (await firstBatchOf(partition, leader));
     const safeEnd = (await traffic.write()).offset + 1n;
     if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
 
-    const bringBack = await loseAll(
+    const bringBack = await loseBrokers(
       brokers,
       brokers.others(leader),
       axis.others === 'paused' ? 'pause' : 'kill',

@@ -5,8 +5,8 @@ import { powerLosses } from '../../driver/subject/operations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { createDurableTopic, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { createDurableTopic, readTopicView, topicApis } from '../../testkit/cluster/durable-topics.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 /** Only whole blocks of 4 KiB are lost. The names alone fill more than one. */
 const [topicsPerLoss, nameLength] = [24, 180];
@@ -14,7 +14,7 @@ const syncedRecords = { batches: 4, recordsEach: 1, valueBytes: 3_000 };
 const facts = { needs: ['kill', 'powerLoss'], apis: topicApis, destructive: true } as const;
 
 async function described(brokers: Brokers, topic: string, node?: number): Promise<object | undefined> {
-  const view = await viewOf(brokers, topic, node);
+  const view = await readTopicView(brokers, topic, node);
   return view?.errorCode === NONE ? { id: view.topicId, partitions: view.partitions.length } : undefined;
 }
 
@@ -40,7 +40,7 @@ async function writeIfSynced(
   if (!cluster.design.syncsEveryWrite) return;
   if (cluster.nodes.length >= 3) await createDurableTopic(brokers, topic);
   else await client.createTopic(topic);
-  await fill(client, topic, syncedRecords);
+  await fillPartition(client, topic, syncedRecords);
 }
 
 export default defineCase({

@@ -2,7 +2,7 @@
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 
 /** Pauses or kills the brokers, and returns the function that brings them back. */
-export async function loseAll(
+export async function loseBrokers(
   brokers: Brokers,
   nodes: readonly number[],
   how: 'pause' | 'kill',

@@ -3,7 +3,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
+import { Coordinator, coordinatorMovedErrors } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { Member } from '../../testkit/groups/classic-member.ts';
@@ -28,7 +28,8 @@ export default defineCase({
     const topic = topicName();
     await createDurableTopic(brokers, topic);
     const isRefused = (errorCode: unknown, what: string): boolean => {
-      if (errorCode !== 0) expect('GUA-027.1', errorCode, `error code of ${what}`).isOneOfErrors(elsewhere);
+      if (errorCode !== 0)
+        expect('GUA-027.1', errorCode, `error code of ${what}`).isOneOfErrors(coordinatorMovedErrors);
       return errorCode !== 0;
     };
 

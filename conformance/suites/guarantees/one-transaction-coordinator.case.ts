@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
+import { Coordinator, coordinatorMovedErrors } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';
 import { openFailoverProducer } from '../../testkit/producers/failover-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -34,7 +34,7 @@ export default defineCase({
         expect('GUA-028', added, what, 'error').notEquals(0);
       } else
         expect('GUA-028', errorCode, `error code of InitProducerId at broker ${node}`).isOneOfErrors(
-          elsewhere,
+          coordinatorMovedErrors,
         );
     });
   },

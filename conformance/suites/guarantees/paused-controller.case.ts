@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
@@ -34,7 +34,7 @@ export default defineCase({
     await traffic.write();
     await brokers.resume(paused);
     await changes.expectAtEveryBroker('GUA-080');
-    await untilInSync(brokers, topic);
+    await untilTopicInSync(brokers, topic);
 
     // It must also notice the loss of its successor.
     const successor = await controllerOf(client);

@@ -4,7 +4,7 @@ import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { Commits, commitApis } from '../../testkit/groups/commits.ts';
-import { loseAll } from './minority.ts';
+import { loseBrokers } from './minority.ts';
 
 const partitions = 3;
 const aloneMs = 300;
@@ -44,7 +44,7 @@ export default defineCase({
       await commits.collect();
     } else {
       const before = commits.acknowledged;
-      const bringBack = await loseAll(brokers, brokers.others(node), 'pause');
+      const bringBack = await loseBrokers(brokers, brokers.others(node), 'pause');
       await client.sleep(followerFetchMs);
       await commits.send(connections);
       await commits.collect(aloneMs);

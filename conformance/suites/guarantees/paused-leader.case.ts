@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { recordsOf, Traffic } from '../../testkit/records/traffic.ts';
 
@@ -40,7 +40,7 @@ export default defineCase({
     await traffic.writeAt(former);
     const served = recordsOf(await partition.fetch(former, 0n));
 
-    await untilInSync(brokers, partition.topic);
+    await untilTopicInSync(brokers, partition.topic);
     const last = await traffic.write();
     const hasCaughtUp = async (): Promise<true | undefined> => {
       served.push(...recordsOf(await partition.fetch(former, 0n)));

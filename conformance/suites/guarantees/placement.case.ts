@@ -2,9 +2,14 @@ import { defineCase } from '../../case.ts';
 import { untilNamed } from '../../driver/client/kept-leaders.ts';
 import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createTopic, type PartitionView, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import {
+  createTopic,
+  type PartitionView,
+  readTopicView,
+  topicApis,
+} from '../../testkit/cluster/durable-topics.ts';
 import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
 
 /** So many that a placement by chance gives each broker half of them, except once in a thousand runs. */
 const perBroker = 32;
@@ -29,7 +34,7 @@ export default defineCase({
       const name = topicName(`factor-${replicationFactor}`);
       await createTopic(brokers, { name, partitions, replicationFactor });
       return await brokers.waitFor(promised('GUA-003', `a leader of each partition of ${name}`), async () => {
-        const found = (await viewOf(brokers, name))?.partitions;
+        const found = (await readTopicView(brokers, name))?.partitions;
         return found?.length === partitions && found.every(({ leader }) => leader >= 0) ? found : undefined;
       });
     };
@@ -39,7 +44,7 @@ export default defineCase({
     const shownOn = async (node: number): Promise<number> => {
       const version = client.version('Metadata', 9);
       const connection = await client.connect(node);
-      const body = byName(version, [topicName('factor-1')]);
+      const body = metadataRequest(version, [topicName('factor-1')]);
       const { topics } = await connection.call('Metadata', version, body, { clientId: `ktck-${clients++}` });
       await connection.close();
       return topics[0]?.partitions.filter(({ replicaNodes }) => replicaNodes.includes(node)).length ?? 0;

@@ -10,7 +10,12 @@ import { coordinatorFailoverErrors, partitionErrors } from '../../driver/client/
 import { CaseEnded } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createTopic, isLed, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import {
+  createTopic,
+  hasAllLeaders,
+  readTopicView,
+  topicApis,
+} from '../../testkit/cluster/durable-topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
 import {
@@ -48,7 +53,7 @@ async function createEntries(context: CaseContext, { lists }: SpanningRequest): 
     await createTopic(brokers, { name: topic, partitions, replicationFactor: 1 });
     for (const node of brokers.running) {
       const awaited = promised('GUA-003', `leaders of ${topic} in the Metadata of node ${node}`);
-      await brokers.waitFor(awaited, async () => await viewOf(brokers, topic, node), isLed);
+      await brokers.waitFor(awaited, async () => await readTopicView(brokers, topic, node), hasAllLeaders);
     }
     const id = await context.client.topicId(topic);
     for (let partition = 0; partition < partitions; partition++) places.push({ topic, id, partition });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, readTopicView } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
@@ -38,7 +38,7 @@ export default defineCase({
     await brokers.resume(stale);
     // The stale broker is the only one that runs. Where it needs a majority, the cluster decides nothing now.
     await brokers.within(brokers.failoverMs, async () => {
-      const named = (await viewOf(brokers, partition.topic, stale))?.partitions[0]?.leader;
+      const named = (await readTopicView(brokers, partition.topic, stale))?.partitions[0]?.leader;
       return named === stale || named === -1 || undefined;
     });
     if (await partition.led(stale)) await traffic.writeAt(stale, { timeoutMs: 1_000 });

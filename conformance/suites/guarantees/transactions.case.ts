@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import { otherSettings } from '../../testkit/cluster/other-settings.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import { Commits, commitApis, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
+import { Partition, partitionApis, withoutError } from '../../testkit/cluster/partition-requests.ts';
+import { Commits, commitApis, fetchedOffset, topicsToCommit } from '../../testkit/groups/commits.ts';
 import { openFailoverProducer, writeToEach } from '../../testkit/producers/failover-producer.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -33,7 +33,7 @@ async function offsetsAt(group: Coordinator, topic: string, awaited: number): Pr
   const { unstableFetchRequest } = new Commits(group, topic, partitionCount);
   const look = async (): Promise<unknown[]> => {
     const answer = await group.ask(unstableFetchRequest);
-    return [committed, aborted, open].map((partition) => offsetIn(answer, partition));
+    return [committed, aborted, open].map((partition) => fetchedOffset(answer, partition));
   };
   return (await group.brokers.eventually(look, (offsets) => offsets[awaited] === offset)) ?? [];
 }
@@ -114,10 +114,13 @@ async function workingParts(
   await writeToEach(producer, [partition], 'control');
   await group.node();
   await producer.addOffsets(group.key);
-  await producer.commitOffsets(group.key, offsetsOf(topic, committed, offset));
+  await producer.commitOffsets(group.key, topicsToCommit(topic, committed, offset));
   const early = (await committedIn(brokers.client, topic)).some(({ value }) => value === 'control');
   const isHidden = undeclared('MARK-003', early, 'an open transaction is visible', 'records').equals(false);
-  const pending = offsetIn(await group.ask(new Commits(group, topic, 1).unstableFetchRequest), committed);
+  const pending = fetchedOffset(
+    await group.ask(new Commits(group, topic, 1).unstableFetchRequest),
+    committed,
+  );
   const isPending = undeclared('TXN-012', pending, 'offset of an open transaction').equals(-1n);
   await producer.end(true);
   const visible = await visibleIn(partition, 'control');
@@ -174,7 +177,7 @@ export default defineCase({
       await writeToEach(producer, partitions, name);
       if (partition !== undefined) {
         await producer.addOffsets(group.key);
-        await producer.commitOffsets(group.key, offsetsOf(topic, partition, offset));
+        await producer.commitOffsets(group.key, topicsToCommit(topic, partition, offset));
       }
       return { coordinator, producer };
     };
@@ -197,7 +200,7 @@ export default defineCase({
     await killEach(brokers, holders, {
       beforeFirst: async () => await committing.producer.end(true),
       untilWhole: async () => {
-        await untilInSync(brokers, topic);
+        await untilTopicInSync(brokers, topic);
         for (const coordinator of [group, staying.coordinator]) await coordinator.untilReplicated();
       },
     });
@@ -240,7 +243,7 @@ export default defineCase({
     for (const partition of partitions) {
       const behind = await partition.batchOf('behind');
       await brokers.waitFor(partition.awaited('an acknowledged record'), async () =>
-        succeeded(await partition.atLeader(async (leader) => await partition.produce(leader, behind))),
+        withoutError(await partition.atLeader(async (leader) => await partition.produce(leader, behind))),
       );
       const visible = await visibleIn(partition, 'behind');
       const what = `a record behind the ended transaction is visible in partition ${partition.index}`;

@@ -8,7 +8,7 @@ import { fetchBody, listOffsetsBody } from '../../driver/client/data-requests.ts
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';
-import { Commits, commitApis, commitRequest, offsetsOf } from '../../testkit/groups/commits.ts';
+import { Commits, commitApis, commitRequest, topicsToCommit } from '../../testkit/groups/commits.ts';
 import { openFailoverProducer } from '../../testkit/producers/failover-producer.ts';
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -25,7 +25,7 @@ export interface Roles {
 
 const timeoutMs = 200;
 
-export async function ofPartition(partition: Partition, value: string): Promise<ValidRequest[]> {
+export async function partitionRequests(partition: Partition, value: string): Promise<ValidRequest[]> {
   const { topic, index, brokers } = partition;
   const { client } = brokers;
   const place = { topic, id: '', partition: index };
@@ -47,12 +47,12 @@ export async function ofPartition(partition: Partition, value: string): Promise<
  * Returns the requests of a group whose coordinator is `node`. The member is unknown to the coordinator, so
  * that no request waits for a rebalance.
  */
-export async function ofGroup(context: CaseContext, { node, led }: Roles): Promise<ValidRequest[]> {
+export async function groupRequests(context: CaseContext, { node, led }: Roles): Promise<ValidRequest[]> {
   if (!context.canCheck(commitApis)) return [];
   const { client, topicName } = context;
   const coordinator = await Coordinator.on(node, led.brokers, 'group', topicName, 'group');
   const { key } = coordinator;
-  const commit = commitRequest(led.brokers, key, offsetsOf(led.topic, 0, 1n));
+  const commit = commitRequest(led.brokers, key, topicsToCommit(led.topic, 0, 1n));
   await coordinator.ask(commit);
   const ofOffsets: ValidRequest[] = [
     ['FindCoordinator', client.version('FindCoordinator', 3), { key }],
@@ -73,7 +73,7 @@ export async function ofGroup(context: CaseContext, { node, led }: Roles): Promi
  * Returns the requests of transactions whose coordinator is `node`. The first batch and the first offsets go
  * to other brokers, which may have to ask that coordinator.
  */
-export async function ofTransactions(
+export async function transactionRequests(
   context: CaseContext,
   { node, followed }: Roles,
 ): Promise<ValidRequest[]> {
@@ -113,6 +113,6 @@ export async function ofTransactions(
   return [
     ...requests,
     writing.addOffsetsRequest(groupId),
-    writing.commitOffsetsRequest({ groupId, topics: offsetsOf(topic, 0, 1n) }),
+    writing.commitOffsetsRequest({ groupId, topics: topicsToCommit(topic, 0, 1n) }),
   ];
 }

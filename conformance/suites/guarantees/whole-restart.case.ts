@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { askController, createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
+import { askController, createTopic, durableTopicSettings } from '../../testkit/cluster/durable-topics.ts';
 import { otherSettings } from '../../testkit/cluster/other-settings.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
@@ -49,7 +49,7 @@ export default defineCase({
     const partition = new Partition(brokers, topicName());
     // All nodes return, so it does not matter which replicas are in sync.
     const shape = { partitions: 1, replicationFactor: 3 };
-    await createTopic(brokers, { name: partition.topic, ...shape, optionalConfigs: durability });
+    await createTopic(brokers, { name: partition.topic, ...shape, optionalConfigs: durableTopicSettings });
     const traffic = await Traffic.begin(partition);
     const commits = await workingCommits(partition);
     if (!commits) noteGap('not-offered', 'committed offsets, which the subject does not serve', []);

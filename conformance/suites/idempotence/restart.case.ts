@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { endOffset, expectAppended, expectRefused } from '../../testkit/records/appends.ts';
+import { expectAppended, expectRefused, readEndOffset } from '../../testkit/records/appends.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 interface Sent {
@@ -72,15 +72,18 @@ export default defineCase({
     await untilServed(client, topic);
 
     await context.eachRequiredExample(written, async ({ name, producer, last, baseOffset }) => {
-      const end = await endOffset(client, topic);
+      const end = await readEndOffset(client, topic);
       const retry = await client.produce(topic, 0, bytesOf(producer, last));
       expect('IDM-007', retry.errorCode, `error code of the last batch of ${name} sent again`).isError(
         'NONE',
       );
       expect('IDM-007', retry.baseOffset, 'its base offset').equals(baseOffset);
-      expect('IDM-007', await endOffset(client, topic), 'log end offset after the retry', 'records').equals(
-        end,
-      );
+      expect(
+        'IDM-007',
+        await readEndOffset(client, topic),
+        'log end offset after the retry',
+        'records',
+      ).equals(end);
       if (retry.errorCode === 0) evidence('recognised');
       const after = (gap: number): Uint8Array =>
         bytesOf(producer, { ...last, sequence: (last.sequence + last.count + gap) % sequences, count: 1 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { sideIssue } from '../../driver/checks/meaning.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 /** The number of records and the base sequence of each batch. */
 const counts = [1, 3, 2, 1, 4, 1, 5, 1];
@@ -29,7 +29,7 @@ export default defineCase({
       expect.undeclared('PIPE-011', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
       offsets.push(baseOffset);
     }
-    const end = await endOffset(client, topic);
+    const end = await readEndOffset(client, topic);
     await eachExample([2, 3, 4, 5, 6, 6, 2, 5, 3, 4], async (i) => {
       const retry = await send(i);
       expect('IDM-001', retry.errorCode, `error code of batch ${i} sent again`, sideIssue).isError('NONE');
@@ -43,9 +43,12 @@ export default defineCase({
       expect('PRD-037', start, `log start offset of batch ${i} sent again`).equals(0n);
       if (retry.errorCode === 0) evidence('recognised');
     });
-    expect('IDM-001', await endOffset(client, topic), 'log end offset after ten retries', 'records').equals(
-      end,
-    );
+    expect(
+      'IDM-001',
+      await readEndOffset(client, topic),
+      'log end offset after ten retries',
+      'records',
+    ).equals(end);
     const next = await send(7);
     expect('IDM-001', next.errorCode, 'error code of the next batch after the retries', sideIssue).isError(
       'NONE',

@@ -4,7 +4,7 @@ import type { Client } from '../../driver/client/client.ts';
 import { busyCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 /** A transactional producer id, or `undefined` if no coordinator returns one within 20 seconds. */
@@ -54,7 +54,7 @@ export default defineCase({
       const { errorCode } = await send(sequence);
       const what = `error code for sequence ${sequence} of an unknown producer`;
       expect('IDM-018', errorCode, what).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
-      expect('IDM-018', await endOffset(client, topic), 'log end offset after it').equals(0n);
+      expect('IDM-018', await readEndOffset(client, topic), 'log end offset after it').equals(0n);
       evidence('refused');
     });
     const first = await send(0);

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'idempotence/unknown-producer',
@@ -16,7 +16,7 @@ export default defineCase({
     const { client, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const producer = await IdempotentProducer.openManual(client, topic);
     const sequence = Number(axis.sequence);
     const next = sequence === 2_147_483_647 ? 0 : sequence + 1;

@@ -4,7 +4,7 @@ import { preparation, promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { lookUp, type Stored, storeTimes } from './stored.ts';
+import { lookUpTimestamp, type Stored, storeWithTimestamps } from './stored.ts';
 
 /**
  * The age of each record in seconds, batch by batch. The last record is the newest, so every lookup has one
@@ -28,7 +28,7 @@ export default defineCase({
     const stored: Stored[] = [];
     for (const ages of agesS) {
       const timestamps = ages.map((age) => now - BigInt(age) * 1_000n);
-      stored.push(...(await storeTimes(client, place, timestamps)));
+      stored.push(...(await storeWithTimestamps(client, place, timestamps)));
     }
     const times = [0n, ...stored.map(({ timestamp }) => timestamp)];
 
@@ -46,7 +46,7 @@ export default defineCase({
       await eachExample(times, async (time) => {
         const matching = stored.filter(({ timestamp }) => timestamp >= time);
         const wanted = matching.find(({ offset }) => offset >= start)!;
-        const { errorCode, offset, timestamp } = await lookUp(client, place, time);
+        const { errorCode, offset, timestamp } = await lookUpTimestamp(client, place, time);
         const what = `for the time ${time} with the log start at ${start}`;
         if (offset >= 0n) expect('IDX-008', offset, `offset ${what}`).atLeast(start);
         expect('LOF-003', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`, [

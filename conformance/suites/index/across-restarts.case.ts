@@ -6,7 +6,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
-import { expectFound, lookUp, type Place, type Stored, storeTimes } from './stored.ts';
+import { expectFound, lookUpTimestamp, type Place, type Stored, storeWithTimestamps } from './stored.ts';
 
 /**
  * The time of each batch in seconds: before a clean restart, before a kill, and after it. Five batches fill a
@@ -57,7 +57,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
   const newest = stored.find(({ timestamp }) => stored.every((other) => other.timestamp <= timestamp));
   await independently(context, async () => {
     if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) return;
-    const { errorCode, offset, timestamp } = await lookUp(client, one, offsetSpec.largest);
+    const { errorCode, offset, timestamp } = await lookUpTimestamp(client, one, offsetSpec.largest);
     expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
       'error',
       'offset',
@@ -122,7 +122,7 @@ export default defineCase({
       for (const one of all) {
         for (const second of shapes[one.name]![round]!) {
           const time = first + BigInt(second) * 1_000n;
-          one.stored.push(...(await storeTimes(client, one, [time - 1n, time])));
+          one.stored.push(...(await storeWithTimestamps(client, one, [time - 1n, time])));
         }
       }
     };

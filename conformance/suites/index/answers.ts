@@ -18,7 +18,7 @@ export interface Answers {
  * Fetches at every `step`th offset, and looks up the timestamp of each of these records and the millisecond
  * after it.
  */
-export async function answersOf(
+export async function fetchAndLookUpEach(
   client: Client,
   topic: string,
   { partition = 0, step = 1 } = {},

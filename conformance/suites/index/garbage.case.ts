@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { createInSmallSegments, indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
 import { fillUnevenly } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, expectSameAnswers } from './answers.ts';
+import { expectSameAnswers, fetchAndLookUpEach } from './answers.ts';
 
 /** The content of the last segment's indexes after the crash. */
 const garbage: readonly ((sizeBytes: number) => Uint8Array)[] = [
@@ -30,7 +30,7 @@ export default defineCase({
     const sent = await fillUnevenly(client, topic, 50);
     for (let partition = 1; partition < garbage.length; partition++)
       for (const bytes of sent) await client.store(topic, partition, bytes);
-    const before = await answersOf(client, topic, { step: 5 });
+    const before = await fetchAndLookUpEach(client, topic, { step: 5 });
     await cluster.restart(cluster.nodes[0]!, 'kill', async (disk) => {
       for (const [partition, make] of garbage.entries()) {
         const last = (await indexedSegmentsOf(disk, topic, partition)).at(-1)!;
@@ -41,7 +41,7 @@ export default defineCase({
     });
     await context.eachExample(garbage.keys(), async (partition) => {
       await untilServed(client, topic, partition);
-      const after = await answersOf(client, topic, { partition, step: 5 });
+      const after = await fetchAndLookUpEach(client, topic, { partition, step: 5 });
       evidence('answers', expectSameAnswers(context, 'IDX-005', after, before, partition));
     });
   },

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { createInSmallSegments, partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { fillUnevenly } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, expectSameAnswers } from './answers.ts';
+import { expectSameAnswers, fetchAndLookUpEach } from './answers.ts';
 
 export default defineCase({
   id: 'index/lost',
@@ -19,16 +19,16 @@ export default defineCase({
     const topic = topicName();
     await createInSmallSegments(context, topic, 4_096, { configs: { 'index.interval.bytes': '300' } });
     await fillUnevenly(client, topic, 50);
-    const before = await answersOf(client, topic, { step: 3 });
+    const before = await fetchAndLookUpEach(client, topic, { step: 3 });
     await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean', async (disk) => {
-      for (const name of await filesOf(disk, topic)) {
+      for (const name of await partitionFiles(disk, topic)) {
         if (!/\.(time)?index$/.test(name)) continue;
         await disk.remove(`${topic}-0/${name}`);
         evidence('removed');
       }
     });
     await untilServed(client, topic);
-    const after = await answersOf(client, topic, { step: 3 });
+    const after = await fetchAndLookUpEach(client, topic, { step: 3 });
     evidence('answers', expectSameAnswers(context, 'IDX-004', after, before));
   },
 });

@@ -17,7 +17,7 @@ export interface Place {
 }
 
 /** Stores one batch with a record of about 60 bytes for each timestamp. */
-export async function storeTimes(
+export async function storeWithTimestamps(
   client: Client,
   { topic, partition }: Place,
   timestamps: readonly bigint[],
@@ -28,7 +28,7 @@ export async function storeTimes(
 }
 
 /** Asks again after an error, because the leader may change. */
-export const lookUp = (
+export const lookUpTimestamp = (
   client: Client,
   { topic, partition }: Place,
   time: bigint,
@@ -45,7 +45,7 @@ export async function expectFound(
   { stored, time, what }: { stored: readonly Stored[]; time: bigint; what: string },
 ): Promise<void> {
   const wanted = stored.find(({ timestamp }) => timestamp >= time);
-  const { errorCode, offset, timestamp } = await lookUp(client, place, time);
+  const { errorCode, offset, timestamp } = await lookUpTimestamp(client, place, time);
   expect(
     wanted === undefined ? 'LOF-004' : 'LOF-003',
     [errorCode, offset, timestamp],

@@ -5,8 +5,8 @@ import {
   REQUEST_TIMED_OUT,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { holdBack, rolesOf } from '../../testkit/cluster/held-followers.ts';
-import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { chooseRoles, holdBack } from '../../testkit/cluster/held-followers.ts';
+import { partitionState, readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -27,7 +27,7 @@ export default defineCase({
     // append, and is refused outright once the ISR has shrunk. A write with acks=1 succeeds, but the high
     // watermark stays until the follower is back.
     const { client, expect, evidence, topicName, untestable } = context;
-    const replicas = await rolesOf(context);
+    const replicas = await chooseRoles(context);
     const [leader, other, slow] = replicas;
     const topic = topicName();
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '3' } });
@@ -79,7 +79,7 @@ export default defineCase({
 
     await hold.release();
     await untilInSync(client, topic, replicas, 'ISR-003');
-    const read = valuesOf(await readUpTo(client, topic, endOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, endOffset + 1n));
     expect('PRD-031', read, 'records after the follower caught up').equals([...stored, 'd0']);
   },
 });

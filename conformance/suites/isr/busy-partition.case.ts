@@ -3,8 +3,8 @@
  * and is always one record behind on a third. Only in the second partition does it lag, and leave the ISR.
  */
 import { defineCase } from '../../case.ts';
-import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { eventualIsr, partitionState, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -25,12 +25,12 @@ export default defineCase({
     const { client, cluster, expect, topicName, untestable } = context;
     const [node] = cluster.nodes as [number];
     const follower = await joinCluster(context);
-    const both = sorted([node, follower.id]);
+    const both = sortedIds([node, follower.id]);
     const [idle, stuck, busy] = [topicName('idle'), topicName('stuck'), topicName('busy')];
     const fetch = async (topic: string, offset: bigint): Promise<unknown> =>
       await fetchAsFollower(context, follower, { node, topic, offset });
     for (const topic of [idle, stuck, busy]) {
-      await createOn(context, topic, [node, follower.id]);
+      await createOnBrokers(context, topic, [node, follower.id]);
       await fetch(topic, 0n);
     }
     await untilInSync(client, idle, both);

@@ -4,10 +4,10 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { steadyReplicas } from '../../testkit/admin/move-leader.ts';
-import { holdBack, rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { longLagSettings } from '../../testkit/admin/move-leader.ts';
+import { chooseRoles, holdBack } from '../../testkit/cluster/held-followers.ts';
 import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
-import { deleteAtLeader, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
 
@@ -18,13 +18,13 @@ export default defineCase({
   nodes: 3,
   needs: ['kill'],
   apis: { DeleteRecords: 0 },
-  optionalConfig: steadyReplicas,
+  optionalConfig: longLagSettings,
   destructive: true,
   minEvidence: { waited: 1, deleted: 1 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
-    const [, , slow] = await rolesOf(context);
+    const [, , slow] = await chooseRoles(context);
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
     const producer = await IdempotentProducer.open(client, topic);
@@ -60,7 +60,7 @@ export default defineCase({
       const logStartOffset = await logStartOf(client, topic, 2n, { connection });
       expect('DRC-007.1', logStartOffset, `log start offset at broker ${node}`).equals(2n);
     });
-    const read = valuesOf(await readUpTo(client, topic, 4n, { from: 2n }));
+    const read = recordValues(await readUpTo(client, topic, 4n, { from: 2n }));
     expect('DRC-007.1', read, 'remaining records', 'log').equals(['c0', 'd0']);
     evidence('deleted');
   },

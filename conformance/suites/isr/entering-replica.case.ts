@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
 /** Enough for a leader to ask, and for the controller to answer. */
@@ -26,7 +26,7 @@ export default defineCase({
     const silent = await FakeBroker.join(context);
     const follower = await FakeBroker.open(context);
     await follower.register('first');
-    await createOn(context, topic, [node, silent.id, follower.id], [node, silent.id]);
+    await createOnBrokers(context, topic, [node, silent.id, follower.id], [node, silent.id]);
     await storeAtLeader(client, topic, 2);
     await nextLeaderEpoch(context, topic, await absentBroker(context)); // It begins at offset 2.
 

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { lagTimeOf, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { hasIsr, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { createReplicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const delayMs = 100;
 
@@ -13,7 +13,7 @@ export default defineCase({
   checks: ['ISR-001', 'ISR-002'],
   nodes: 3,
   needs: ['isolate'],
-  optionalConfig: { 'replica.lag.time.max.ms': '4000', ...steadyBrokers },
+  optionalConfig: { 'replica.lag.time.max.ms': '4000', ...longSessionSettings },
   destructive: true,
 
   async run(context) {
@@ -29,7 +29,7 @@ export default defineCase({
       [idle, silent],
     ] as const) {
       await client.createTopic(topic, { replicas: [leader, follower] });
-      await client.store(topic, 0, await aBatch(client));
+      await client.store(topic, 0, await oneRecordBatch(client));
       await untilInSync(client, topic, [leader, follower]);
     }
 
@@ -63,7 +63,7 @@ export default defineCase({
 
     async run(context) {
       const { client, expect } = context;
-      const { topic, before } = await replicatedTopic(context, { count: 1 });
+      const { topic, before } = await createReplicatedTopic(context, { count: 1 });
       const { isr } = await client.within(
         2 * (await lagTimeOf(context)),
         async () => await partitionState(client, topic),

@@ -4,16 +4,21 @@ import type { Connection, Reply } from '../../driver/client/client.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { promised } from '../../driver/waits.ts';
-import { electingApis, moveLeader, steadyReplicas } from '../../testkit/admin/move-leader.ts';
+import { electingApis, longLagSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { followerFetchMs, type Roles, rolesOf, whilePaused } from '../../testkit/cluster/held-followers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import {
+  chooseRoles,
+  followerFetchMs,
+  type Roles,
+  whilePaused,
+} from '../../testkit/cluster/held-followers.ts';
 import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { responseIfAny } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { longWaitMs, oneRecordBatch, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 /** Apache Kafka does not always end a waiting DeleteRecords before its timeout. */
 const deletionTimeoutMs = 3_000;
@@ -44,7 +49,7 @@ async function leaveWaiting(
   const version = client.version('Fetch', 12);
   const asked = { topic, id: '', partition: 0, offset: 1n, maxWaitMs: longWaitMs, currentLeaderEpoch };
   await fetch.send('Fetch', version, fetchBody(version, asked));
-  await sendProduce(client, produce, { topic, records: await aBatch(client), timeoutMs: longWaitMs });
+  await sendProduce(client, produce, { topic, records: await oneRecordBatch(client), timeoutMs: longWaitMs });
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }];
   await deletion.send('DeleteRecords', client.version('DeleteRecords'), {
     topics,
@@ -100,7 +105,7 @@ function expectRefused(
     `reply to DeleteRecords ${when}`,
   );
   if (deleted)
-    expect('DRC-010', onlyRow(deleted.topics)?.errorCode, `error code of DeleteRecords ${when}`, {
+    expect('DRC-010', onlyPartition(deleted.topics)?.errorCode, `error code of DeleteRecords ${when}`, {
       api: 'DeleteRecords',
       after,
     }).isOneOfErrors([...notLeaderErrors, 'REQUEST_TIMED_OUT']);
@@ -131,7 +136,7 @@ export default defineCase({
   nodes: 3,
   needs: ['pause'],
   apis: { ...electingApis, Fetch: 11, ListOffsets: 5, Metadata: 7, DeleteRecords: 0 },
-  optionalConfig: steadyReplicas,
+  optionalConfig: longLagSettings,
   destructive: true,
 
   async run(context) {
@@ -139,12 +144,12 @@ export default defineCase({
     // topics. An election moves one leadership, and a reassignment the other. The requests must fail, and the
     // next leader must refuse ListOffsets while its high watermark is behind.
     const { client, expect, topicName, untestable } = context;
-    const replicas = await rolesOf(context);
+    const replicas = await chooseRoles(context);
     const [, other, paused] = replicas;
     const [elected, reassigned] = [topicName('elected'), topicName('reassigned')];
     for (const topic of [elected, reassigned]) {
       await client.createTopic(topic, { replicas });
-      await client.store(topic, 0, await aBatch(client));
+      await client.store(topic, 0, await oneRecordBatch(client));
     }
     const { leaderEpoch } = await untilInSync(client, elected, replicas);
     await untilInSync(client, reassigned, replicas);

@@ -1,13 +1,13 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfElection, reorderReplicas } from '../../testkit/admin/elections.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { chooseRoles, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { partitionState, untilLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createReplicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -27,7 +27,7 @@ async function interruptDeletion(
   await untilLogStart(client, topic, 1n);
   const rest = (await partitionState(client, topic)).replicas.filter((id) => id !== leader && id !== next);
   if (axis.event === 'elected') {
-    await reorder(client, topic, [next, leader, ...rest]);
+    await reorderReplicas(client, topic, [next, leader, ...rest]);
     await errorOfElection(client, topic, 'preferred');
   } else await errorOfReassignment(client, topic, [next, ...rest]);
   return connection;
@@ -36,7 +36,7 @@ async function interruptDeletion(
 async function expectRefused({ expect }: CaseContext, connection: Connection): Promise<void> {
   const reply = await connection.receive(60_000);
   const { topics } = expectResponse<'DeleteRecords'>(expect, 'DRC-010', reply, 'reply to DeleteRecords');
-  expect('DRC-010', onlyRow(topics)?.errorCode, 'error code').isOneOfErrors([
+  expect('DRC-010', onlyPartition(topics)?.errorCode, 'error code').isOneOfErrors([
     'NOT_LEADER_OR_FOLLOWER',
     'UNKNOWN_TOPIC_OR_PARTITION',
     'REQUEST_TIMED_OUT',
@@ -58,7 +58,7 @@ export default defineCase({
     const { client, cluster, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const follower = await joinCluster(context);
-    await createOn(context, topic, [node, follower.id]);
+    await createOnBrokers(context, topic, [node, follower.id]);
     await storeAtLeader(client, topic, 2);
     await fetchAsFollower(context, follower, { node, topic, offset: 2n, logStartOffset: 0n });
     await expectRefused(context, await interruptDeletion(context, topic, node, follower.id));
@@ -70,8 +70,8 @@ export default defineCase({
     axes,
 
     async run(context) {
-      const [leader, next, paused] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 2 });
+      const [leader, next, paused] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, { count: 2 });
       const waiting = await whilePaused(context, paused, topic, async () => {
         const connection = await interruptDeletion(context, topic, leader, next);
         await untilLeader(context, topic, [next]);

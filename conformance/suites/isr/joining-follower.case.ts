@@ -2,11 +2,11 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { promised } from '../../driver/waits.ts';
-import { holdBack, requireEffectiveCuts, rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { chooseRoles, holdBack, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { hasIsr, partitionState, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { untilStored } from '../../testkit/files/partition-directory.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { untilBatchesOnDisk } from '../../testkit/files/partition-directory.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** The newest version in which the replica id has a field of its own, and topics have names. */
 const version = 12;
@@ -41,7 +41,7 @@ export default defineCase({
     await cluster.cut(first, stuck);
     await cluster.cut(next, stuck);
     await storeAtLeader(client, topic, 1);
-    await untilStored(context, next, topic);
+    await untilBatchesOnDisk(context, next, topic);
 
     await cluster.stop(first, 'kill');
     const { leaderEpoch } = await untilLeader(context, topic, [next], 'ELE-003');
@@ -88,7 +88,7 @@ export default defineCase({
 
     async run(context) {
       const { client, cluster, expect, topicName } = context;
-      const [, leader, joining] = await rolesOf(context);
+      const [, leader, joining] = await chooseRoles(context);
       const topic = topicName();
       await client.createTopic(topic, {
         replicas: [leader, joining],
@@ -98,7 +98,7 @@ export default defineCase({
       const hold = await holdBack(context, topic, [joining]);
       await storeAtLeader(client, topic, 1);
       await untilInSync(client, topic, [leader], 'ISR-001');
-      const bytes = await aBatch(client, new Uint8Array(backlog.valueBytes));
+      const bytes = await oneRecordBatch(client, new Uint8Array(backlog.valueBytes));
       for (let count = 0; count < backlog.batches; count++) await client.store(topic, 0, bytes);
 
       await hold.release();
@@ -110,7 +110,7 @@ export default defineCase({
       );
       await cluster.stop(leader, 'kill');
       await untilLeader(context, topic, [joining], 'ELE-001');
-      const { baseOffset } = await client.store(topic, 0, await aBatch(client));
+      const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client));
       expect('ISR-003', baseOffset, 'log end offset of the follower that has joined', 'records').atLeast(
         BigInt(1 + backlog.batches),
       );

@@ -3,11 +3,11 @@ import {
   cutOffFollower,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** The responses of the leader take this long, while the requests of the follower arrive at once. */
 const delayMs = 3_000;
@@ -18,7 +18,7 @@ export default defineCase({
   why: 'A follower that fetches again is not yet in sync. It lacks the records that were committed without it.',
   checks: ['ISR-003'],
   ...withCutOffFollower,
-  optionalConfig: shortLag,
+  optionalConfig: shortLagSettings,
   minEvidence: { behind: 1 },
 
   async run(context) {
@@ -38,7 +38,7 @@ export default defineCase({
     const connection = await client.connect(leader);
     const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
     const arrivalMs = (await nowMs()) + delayMs;
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
     await cluster.slow(leader, follower, delayMs);
     for (;;) {
       await client.sleep(pauseMs);

@@ -4,7 +4,7 @@
  */
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { askController, createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -32,7 +32,7 @@ export default defineCase({
     let count = 0;
     const createTopic = async (): Promise<void> => {
       const topics = [
-        aTopic(topicName(`${count++}`), { replicationFactor: Math.max(2, client.replicationFactor) }),
+        newTopic(topicName(`${count++}`), { replicationFactor: Math.max(2, client.replicationFactor) }),
       ];
       await askController(brokers, 'CreateTopics', client.version('CreateTopics', 7), {
         topics,

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
-import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { chooseRoles } from '../../testkit/cluster/held-followers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, recordValues, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 /** Longer than the wait for a smaller ISR. */
 const timeoutMs = 300_000;
@@ -21,20 +21,24 @@ export default defineCase({
     // Kill the only follower of two topics. With min.insync.replicas=1, a waiting Produce must succeed when
     // the ISR shrinks. With 2, the leader must still serve the committed record after a clean restart.
     const { client, cluster, expect, topicName } = context;
-    const [, leader, follower] = await rolesOf(context);
+    const [, leader, follower] = await chooseRoles(context);
     const replicas = [leader, follower];
     const withMinimum = async (minimum: string): Promise<string> => {
       const topic = topicName(minimum);
       await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': minimum } });
       await untilInSync(client, topic, replicas);
-      await client.store(topic, 0, await aBatch(client, 'a'));
+      await client.store(topic, 0, await oneRecordBatch(client, 'a'));
       return topic;
     };
     const [needsOne, needsTwo] = [await withMinimum('1'), await withMinimum('2')];
     const connection = await client.connect(leader);
 
     await cluster.stop(follower, 'kill');
-    await sendProduce(client, connection, { topic: needsOne, records: await aBatch(client), timeoutMs });
+    await sendProduce(client, connection, {
+      topic: needsOne,
+      records: await oneRecordBatch(client),
+      timeoutMs,
+    });
     for (const topic of [needsOne, needsTwo]) await untilInSync(client, topic, [leader]);
 
     const expectAnswer = async (): Promise<void> => {
@@ -46,7 +50,7 @@ export default defineCase({
     const readAfterRestart = async (): Promise<void> => {
       await cluster.restart(leader, 'clean');
       await untilLeader(context, needsTwo, [leader], 'ELE-001');
-      const read = valuesOf(await readUpTo(client, needsTwo, 1n));
+      const read = recordValues(await readUpTo(client, needsTwo, 1n));
       expect('ISR-028', read, 'records after a clean restart of the leader', 'records').equals(['a']);
     };
     await independently(context, expectAnswer, readAfterRestart);

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { untilLeader } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const checkpointInterval = 'replica.high.watermark.checkpoint.interval.ms';
 const defaultCheckpointMs = 5_000;
@@ -23,7 +23,7 @@ export default defineCase({
     const [topic, replica] = [topicName(), cluster.nodes.at(-1)!];
     await client.createTopic(topic, { replicas: [replica], configs: { 'min.insync.replicas': '1' } });
     for (let count = 0; count < records; count++)
-      await client.store(topic, 0, await aBatch(client, 'x'.repeat(valueBytes)));
+      await client.store(topic, 0, await oneRecordBatch(client, 'x'.repeat(valueBytes)));
     // No client can observe the checkpoint.
     await client.sleep(2 * Number((await brokerSetting(context, checkpointInterval)) ?? defaultCheckpointMs));
 
@@ -35,7 +35,7 @@ export default defineCase({
       async () => await client.fetch(topic, 0, 0n, { maxWaitMs: 0 }),
       ({ errorCode }) => errorCode === NONE,
     );
-    const { baseOffset } = await client.store(topic, 0, await aBatch(client, 'next'));
+    const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client, 'next'));
     const what = 'high watermark after the power loss, compared with the offset of the next record';
     expect('ISR-029', highWatermark, what).atMost(baseOffset);
   },

@@ -5,9 +5,9 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { listOffsetsBody } from '../../driver/client/data-requests.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -38,7 +38,7 @@ async function expectLookupsRefused(
   await eachExample(requests, async ([api, version, body]) => {
     if ((client.versions(api)?.max ?? -1) < version) return;
     const { topics } = await connection.request(api, Math.max(version, client.versions(api)!.min), body);
-    expect('ISR-026', onlyRow(topics)?.errorCode, `error code of ${api} at a follower`).isError(
+    expect('ISR-026', onlyPartition(topics)?.errorCode, `error code of ${api} at a follower`).isError(
       'NOT_LEADER_OR_FOLLOWER',
     );
   });
@@ -53,7 +53,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence } = context;
-    const { topic } = await replicatedTopic(context, { count: 1 });
+    const { topic } = await createReplicatedTopic(context, { count: 1 });
     await context.eachExample(cluster.nodes, async (node) => {
       const connection = await client.connect(node);
       const known = await untilLeaderKnown(client, connection, topic);

@@ -1,14 +1,14 @@
 import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { chooseRoles, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** Sends both topics in one request, in both orders, and returns the error codes in the order of `names`. */
 async function errorsOfBoth({ client }: CaseContext, names: readonly string[]): Promise<unknown[]> {
-  const partitionData = [{ index: 0, records: await aBatch(client) }];
+  const partitionData = [{ index: 0, records: await oneRecordBatch(client) }];
   const errors: unknown[] = [];
   for (const order of [names, names.toReversed()]) {
     const topicData = order.map((name) => ({ name, partitionData }));
@@ -43,8 +43,8 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const silent = await joinCluster(context);
     const [alone, replicated] = [topicName('alone'), topicName('replicated')];
-    await createOn(context, alone, [node]);
-    await createOn(context, replicated, [node, silent.id]);
+    await createOnBrokers(context, alone, [node]);
+    await createOnBrokers(context, replicated, [node, silent.id]);
     expectOneTimeout(context, await errorsOfBoth(context, [alone, replicated]));
   },
 
@@ -53,8 +53,8 @@ export default defineCase({
 
     async run(context) {
       const { client, topicName } = context;
-      const [leader, , paused] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 1 });
+      const [leader, , paused] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, { count: 1 });
       const alone = topicName('alone');
       await client.createTopic(alone, { replicas: [leader] });
       const send = async () => await errorsOfBoth(context, [alone, topic]);

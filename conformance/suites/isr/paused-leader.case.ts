@@ -2,11 +2,16 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { followerFetchMs, requireInSync, rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { chooseRoles, followerFetchMs, requireInSync } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
 import { responseIfAny } from '../../testkit/records/replies.ts';
-import { aBatch, patienceMs, requireWaitingFetch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import {
+  oneRecordBatch,
+  patienceMs,
+  requireWaitingFetch,
+  sendProduce,
+} from '../../testkit/records/waiting-fetch.ts';
 
 /** Longer than the case, so that only the loss of the leadership ends the wait. */
 const endlessMs = 600_000;
@@ -57,12 +62,12 @@ export default defineCase({
     // is paused instead, and the follower is elected. When the former leader resumes, all three requests must
     // get an error.
     const { client, cluster, expect, topicName, canCheck, untestable } = context;
-    const [, leader, follower] = await rolesOf(context);
+    const [, leader, follower] = await chooseRoles(context);
     // The Fetch has a topic of its own, because a truncation or a copied record would end its wait too.
     const [topic, idle] = [topicName(), topicName('idle')];
     for (const name of [topic, idle]) {
       await client.createTopic(name, { replicas: [leader, follower] });
-      await client.store(name, 0, await aBatch(client));
+      await client.store(name, 0, await oneRecordBatch(client));
     }
     await untilInSync(client, topic, [leader, follower]);
     const { leaderEpoch } = await untilInSync(client, idle, [leader, follower]);
@@ -73,7 +78,11 @@ export default defineCase({
 
     await cluster.pause(follower);
     await client.sleep(followerFetchMs);
-    await sendProduce(client, produce, { topic, records: await aBatch(client), timeoutMs: endlessMs });
+    await sendProduce(client, produce, {
+      topic,
+      records: await oneRecordBatch(client),
+      timeoutMs: endlessMs,
+    });
     await requireWaitingFetch(context, fetch, idle, leader);
     const deletion =
       canCheck({ DeleteRecords: 0 }, 'DRC-010') &&
@@ -83,7 +92,7 @@ export default defineCase({
     await cluster.resume(follower);
     for (const name of [topic, idle]) await requireInSync(context, name, [follower]);
     for (const name of [topic, idle]) await untilLeader(context, name, [follower], 'ELE-033');
-    const { baseOffset } = await client.store(topic, 0, await aBatch(client), { acks: 1 });
+    const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client), { acks: 1 });
     await cluster.resume(leader);
     if (baseOffset > 1n) untestable('the next leader has a record that was written while it was paused');
 
@@ -101,9 +110,10 @@ export default defineCase({
     const reply = await deletion.receive(deletionTimeoutMs + patienceMs);
     const deleted = responseIfAny<'DeleteRecords'>(expect, 'DRC-010', reply, 'reply to DeleteRecords');
     if (deleted)
-      expect('DRC-010', onlyRow(deleted.topics)?.errorCode, 'error code of DeleteRecords').isOneOfErrors([
-        ...notLeaderErrors,
-        'REQUEST_TIMED_OUT',
-      ]);
+      expect(
+        'DRC-010',
+        onlyPartition(deleted.topics)?.errorCode,
+        'error code of DeleteRecords',
+      ).isOneOfErrors([...notLeaderErrors, 'REQUEST_TIMED_OUT']);
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
-import { partitionState, readUpTo, untilLeaderKnown, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { partitionState, readUpTo, recordValues, untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 export default defineCase({
   id: 'isr/read-from-follower',
@@ -12,12 +12,12 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence } = context;
-    const { topic, producer } = await replicatedTopic(context, { count: 3 });
+    const { topic, producer } = await createReplicatedTopic(context, { count: 3 });
     await context.eachExample(cluster.nodes, async (node) => {
       const connection = await client.connect(node);
       const known = await untilLeaderKnown(client, connection, topic);
       const isServed = await servesAsFollower(client, connection, topic);
-      const read = isServed ? valuesOf(await readUpTo(client, topic, 3n, { connection })) : [];
+      const read = isServed ? recordValues(await readUpTo(client, topic, 3n, { connection })) : [];
       const version = client.version('Fetch', 10);
       const old = await client.fetch(topic, 0, 0n, { connection, version, maxWaitMs: 0 });
       const currentLeaderEpoch = known.leaderEpoch + 100;

@@ -2,15 +2,15 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { FetchResult } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
-import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
-import { valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { chooseRoles, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { recordValues } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const rounds = 60;
 /** The follower confirms this many records less than the leader has. */
@@ -32,7 +32,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const follower = await joinCluster(context);
     const topic = topicName();
-    await createOn(context, topic, [node, follower.id]);
+    await createOnBrokers(context, topic, [node, follower.id]);
     const now = await wallClock(client);
     const [writer, reader] = [await client.connect(node), await client.connect(node)];
 
@@ -73,10 +73,10 @@ export default defineCase({
 
     async run(context) {
       const { client, expect } = context;
-      const [leader, , paused] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 2 });
+      const [leader, , paused] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, { count: 2 });
       const [writer, reader] = [await client.connect(leader), await client.connect(leader)];
-      const bytes = await aBatch(client);
+      const bytes = await oneRecordBatch(client);
       const reads = await whilePaused(context, paused, topic, async () => {
         const seen: FetchResult[] = [];
         while (seen.length < rounds / 3) {
@@ -90,7 +90,7 @@ export default defineCase({
       });
       for (const { batches, highWatermark } of reads) {
         expect('ISR-004', highWatermark, 'high watermark while a follower is paused').atMost(2n);
-        expect('ISR-004', valuesOf(batches).length, 'records that a consumer gets', 'records')
+        expect('ISR-004', recordValues(batches).length, 'records that a consumer gets', 'records')
           .atMost(2)
           .orStop();
       }

@@ -7,10 +7,10 @@ import {
   type LaggingRoles,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { eventualIsr, partitionState, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** Enough for a follower to catch up. */
 const joinMs = 5_000;
@@ -24,7 +24,7 @@ export default defineCase({
   needs: ['isolate', 'restart'],
   // The leader sends no heartbeats while it is cut off. Apache Kafka refuses the follower
   // until its former session has ended.
-  optionalConfig: { ...shortLag, 'broker.session.timeout.ms': '15000' },
+  optionalConfig: { ...shortLagSettings, 'broker.session.timeout.ms': '15000' },
   destructive: true,
 
   async run(context) {
@@ -77,13 +77,15 @@ export default defineCase({
     );
     await cluster.start(follower);
     const { isr } = await eventualIsr(client, topic, replicas);
-    expect('ISR-009', isr, 'ISR after the follower has returned', 'cluster-state').equals(sorted(replicas));
+    expect('ISR-009', isr, 'ISR after the follower has returned', 'cluster-state').equals(
+      sortedIds(replicas),
+    );
   },
 });
 
 /** Writes one record with acks=−1, and returns the error code. */
 const write = async ({ client }: CaseContext, topic: string): Promise<number> =>
-  (await client.produce(topic, 0, await aBatch(client), { timeoutMs: writeMs })).errorCode;
+  (await client.produce(topic, 0, await oneRecordBatch(client), { timeoutMs: writeMs })).errorCode;
 
 /**
  * Lets the follower fetch until a write waits for it, which shows that the leader counts it again. The link

@@ -8,11 +8,11 @@ import {
   type LaggingRoles,
   requireSingleCuts,
   rolesBesideController,
-  shortLag,
+  shortLagSettings,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const attempts = 3;
 /** Enough for a follower to catch up, and for the controller to accept it. */
@@ -25,7 +25,7 @@ export default defineCase({
   checks: ['ISR-004'],
   ...withCutOffFollower,
   // The leader keeps its session while the responses of the controller are held back.
-  optionalConfig: { ...shortLag, 'broker.session.timeout.ms': '600000' },
+  optionalConfig: { ...shortLagSettings, 'broker.session.timeout.ms': '600000' },
   minEvidence: { unanswered: 1 },
 
   async run(context) {
@@ -68,7 +68,7 @@ async function joinUnnoticed(context: CaseContext, roles: LaggingRoles, attempt:
   let isUnanswered = false;
   const isOverAfterWrite = async (): Promise<boolean> => {
     const options = { acks: -1, timeoutMs: writeMs, connection: atLeader };
-    const { errorCode } = await client.produce(topic, 0, await aBatch(client), options);
+    const { errorCode } = await client.produce(topic, 0, await oneRecordBatch(client), options);
     if (!(await isInIsr()) || (await isInIsr(atLeader))) return true;
     isUnanswered = true;
     const what = 'a record is acknowledged without a follower that the controller has added to the ISR';

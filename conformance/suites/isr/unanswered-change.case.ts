@@ -2,8 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { lagTimeOf, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { eventualIsr, hasIsr, partitionState } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { createReplicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const lagMs = 2_000;
 
@@ -22,7 +22,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, untestable } = context;
     if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
     const [leader, follower, slow] = cluster.nodes as [number, number, number];
-    const { topic } = await replicatedTopic(context, { count: 1, minInSync: 2 });
+    const { topic } = await createReplicatedTopic(context, { count: 1, minInSync: 2 });
     await requireEffectiveCuts(context);
 
     for (const controller of cluster.controllers) await cluster.cut(leader, controller);
@@ -62,14 +62,17 @@ export default defineCase({
 
     async run(context) {
       const { client, cluster, expect, evidence, untestable } = context;
-      const { topic, before } = await replicatedTopic(context, { count: 1, minInSync: 1 });
+      const { topic, before } = await createReplicatedTopic(context, { count: 1, minInSync: 1 });
       const lagTimeMs = await lagTimeOf(context);
       const others = [...cluster.nodes, ...cluster.controllers].filter((node) => node !== before.leader);
       const connection = await client.connect(before.leader);
       for (const node of others) await cluster.pause(node);
       // A leader may compute its high watermark only when something is appended.
       const writeAndRead = async () => {
-        const { errorCode } = await client.produce(topic, 0, await aBatch(client), { acks: 1, connection });
+        const { errorCode } = await client.produce(topic, 0, await oneRecordBatch(client), {
+          acks: 1,
+          connection,
+        });
         if (errorCode === NONE) evidence('unreplicated');
         return await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 });
       };

@@ -7,20 +7,20 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import {
+  chooseRoles,
   type Roles,
-  rolesOf,
   whilePaused,
   withPausedFollower,
 } from '../../testkit/cluster/held-followers.ts';
-import { deleteAtLeader, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { records } from '../../testkit/records/batches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
-  aBatch,
   longWaitMs,
+  oneRecordBatch,
   patienceMs,
   sendFetch,
   sendProduce,
@@ -36,7 +36,7 @@ async function produceBodyFor(
   names: readonly string[],
   waitMs: number,
 ): Promise<RequestOf<'Produce'>> {
-  const partitionData = [{ index: 0, records: await aBatch(client) }];
+  const partitionData = [{ index: 0, records: await oneRecordBatch(client) }];
   const topicData = names.map((name) => ({ name, partitionData }));
   return { transactionalId: null, acks: -1, timeoutMs: waitMs, topicData };
 }
@@ -98,7 +98,7 @@ async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
 
 function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<typeof readsOf>>): void {
   for (const { batches, highWatermark: shown, lastStableOffset } of [reads.all, reads.committed]) {
-    expect('FET-003.2', valuesOf(batches), 'records for a consumer', 'records').equals(['a0', 'a1']);
+    expect('FET-003.2', recordValues(batches), 'records for a consumer', 'records').equals(['a0', 'a1']);
     expect('MARK-003', [lastStableOffset, shown], 'last stable offset and high watermark').equals([
       highWatermark,
       highWatermark,
@@ -149,7 +149,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const canRetry = context.canCheck({ InitProducerId: 0 });
     const canDelete = context.canCheck({ DeleteRecords: 0 }, 'DRC-004', 'DRC-008');
-    const replicas = await rolesOf(context);
+    const replicas = await chooseRoles(context);
     const [leader, , paused] = replicas;
     const [topic, second, alone] = [topicName(), topicName('second'), topicName('alone')];
     for (const name of [topic, second]) await client.createTopic(name, { replicas });
@@ -229,7 +229,7 @@ export default defineCase({
     const read = readFetch(
       expectResponse(expect, 'PURG-004', await consuming.receive(patienceMs), 'reply to a waiting Fetch'),
     );
-    expect('PURG-007.1', valuesOf(read.batches), 'records of the waiting Fetch', 'records').equals([
+    expect('PURG-007.1', recordValues(read.batches), 'records of the waiting Fetch', 'records').equals([
       'b0',
       'b1',
       'b2',

@@ -3,10 +3,10 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { preparation } from '../../driver/waits.ts';
-import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { chooseRoles, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { deleteAtLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createReplicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -29,14 +29,14 @@ export default defineCase({
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const quick = await joinCluster(context);
     const slow = await joinCluster(context);
-    await createOn(context, topic, [node, quick.id, slow.id]);
+    await createOnBrokers(context, topic, [node, quick.id, slow.id]);
     await storeAtLeader(client, topic, 5);
     const reportStart = async (follower: JoinedBroker, logStartOffset: bigint) =>
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
     for (const follower of [quick, slow]) await reportStart(follower, 0n);
 
     const other = topicName('other');
-    await createOn(context, other, [node, quick.id]);
+    await createOnBrokers(context, other, [node, quick.id]);
     await storeAtLeader(client, other, 5);
     const reportOtherStart = async (logStartOffset: bigint) =>
       await fetchAsFollower(context, quick, { node, topic: other, offset: 5n, logStartOffset });
@@ -91,7 +91,7 @@ export default defineCase({
     expect('DRC-008', start, 'log start offset after the timeout').equals(5n);
 
     const alone = topicName('alone');
-    await createOn(context, alone, [node]);
+    await createOnBrokers(context, alone, [node]);
     await client.store(alone, 0, batch(records(5, await wallClock(client))));
     const offsets = { [topic]: 5n, [alone]: 5n, [other]: 6n };
     const all = await connection.call('DeleteRecords', {
@@ -129,8 +129,8 @@ export default defineCase({
 
     async run(context) {
       const { client, expect } = context;
-      const [leader, , paused] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 5 });
+      const [leader, , paused] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, { count: 5 });
       const connection = await client.connect(leader);
       const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 3n }] }];
       await whilePaused(context, paused, topic, async () => {

@@ -2,17 +2,17 @@ import { NOT_ENOUGH_REPLICAS } from '../../../spec/protocol/generated/error-code
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { preparation } from '../../driver/waits.ts';
-import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfElection, reorderReplicas } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { holdBack, lagTimeOf, rolesOf } from '../../testkit/cluster/held-followers.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { chooseRoles, holdBack, lagTimeOf } from '../../testkit/cluster/held-followers.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 const waitMs = 60_000;
 const shortWaitMs = 3_000;
@@ -23,7 +23,7 @@ type Event = (context: CaseContext, topic: string, follower: JoinedBroker) => Pr
 const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
   elected: [
     async ({ client, cluster }, topic, follower) => {
-      await reorder(client, topic, [follower.id, cluster.nodes[0]!]);
+      await reorderReplicas(client, topic, [follower.id, cluster.nodes[0]!]);
       await errorOfElection(client, topic, 'preferred');
     },
     ['NOT_LEADER_OR_FOLLOWER'],
@@ -59,7 +59,7 @@ export default defineCase({
     const [happen, errors] = events[String(axis.event)]!;
     const follower = await joinCluster(context);
     const topic = topicName();
-    await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
+    await createOnBrokers(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
 
     const connection = await client.connect(node);
     const version = client.version('Produce', 12);
@@ -96,15 +96,18 @@ export default defineCase({
       const { client, expect, axis, untestable } = context;
       const isDeleted = axis.event === 'deleted';
       if (isDeleted) client.version('DeleteTopics');
-      const [leader, , slow] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 1, minInSync: context.cluster.nodes.length });
+      const [leader, , slow] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, {
+        count: 1,
+        minInSync: context.cluster.nodes.length,
+      });
       // The follower leaves the ISR before the request times out.
       const timeoutMs = 2 * (await lagTimeOf(context));
       const connection = await client.connect(leader);
       const hold = await holdBack(context, topic, [slow]);
       await sendProduce(client, connection, {
         topic,
-        records: await aBatch(client),
+        records: await oneRecordBatch(client),
         timeoutMs: isDeleted ? waitMs : timeoutMs,
       });
       if (isDeleted) await client.deleteTopic(topic);

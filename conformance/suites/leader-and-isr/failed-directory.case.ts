@@ -1,7 +1,7 @@
 import { KAFKA_STORAGE_ERROR, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { acceptingAnswer, FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const failing = 901;
 
@@ -21,12 +21,17 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, failing);
     const { zookeeper } = fake;
     fake.answerTo = (request) =>
-      goodAnswer(request, request.api === 'LeaderAndIsr' ? KAFKA_STORAGE_ERROR : NONE);
-    await createAssigned({ client, zookeeper }, topic, [[failing, node]]);
-    const first = await eventualStored({ client, zookeeper }, topic, 0, () => true);
+      acceptingAnswer(request, request.api === 'LeaderAndIsr' ? KAFKA_STORAGE_ERROR : NONE);
+    await createTopicByZnode({ client, zookeeper }, topic, [[failing, node]]);
+    const first = await eventualStateZnode({ client, zookeeper }, topic, 0, () => true);
     expect('CTL-004', first?.leader, 'first leader', 'cluster-state').equals(failing);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
-    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== failing);
+    const after = await eventualStateZnode(
+      { client, zookeeper },
+      topic,
+      0,
+      ({ leader }) => leader !== failing,
+    );
     expect('CTL-004', after?.leader, 'leader after KAFKA_STORAGE_ERROR', 'cluster-state').equals(node);
   },
 });

@@ -6,8 +6,8 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, indexesOf, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, requestedIndexes, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 
 const leader = 901;
 
@@ -26,19 +26,19 @@ export default defineCase({
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     const earlier = fake.requests.length;
-    await createAssigned({ client, zookeeper }, topic, [[999, leader, node], [node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[999, leader, node], [node]]);
 
     const seen = await fake.eventually(({ length }) => length >= earlier + 2);
     const [first, second] = seen.slice(earlier);
     expect('CTL-002', [first?.api, second?.api], 'requests')
       .equals(['LeaderAndIsr', 'UpdateMetadata'])
       .orStop();
-    expect('CTL-002', indexesOf(first, topic), 'partitions in LeaderAndIsr').equals([0]);
-    expect('CTL-002', indexesOf(second, topic), 'partitions in UpdateMetadata').equals([0, 1]);
+    expect('CTL-002', requestedIndexes(first, topic), 'partitions in LeaderAndIsr').equals([0]);
+    expect('CTL-002', requestedIndexes(second, topic), 'partitions in UpdateMetadata').equals([0, 1]);
 
-    const [partition] = partitionsOf(first!);
+    const [partition] = requestedPartitions(first!);
     expect('CTL-003', partition?.isNew, 'is_new for a new partition').equals(true);
-    const stored = await storedPartition(zookeeper, topic);
+    const stored = await readStateZnode(zookeeper, topic);
     expect('STM-003', stored?.leader, 'leader', 'cluster-state').equals(leader);
     expect('STM-003', stored?.leaderEpoch, 'leader epoch', 'cluster-state').equals(0);
     expect('STM-003', stored?.isr, 'ISR', 'cluster-state').equals([leader, node]);
@@ -53,7 +53,7 @@ export default defineCase({
     const repeated = (await fake.eventually((requests) => requests.some(isRepeated))).find(isRepeated);
     expect(
       'CTL-003',
-      repeated && partitionsOf(repeated)[0]?.isNew,
+      repeated && requestedPartitions(repeated)[0]?.isNew,
       'is_new for a broker that returns',
     ).equals(false);
   },

@@ -2,9 +2,9 @@ import { INELIGIBLE_REPLICA, NONE, REQUEST_TIMED_OUT } from '../../../spec/proto
 import type { AlterPartitionResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { controllerData, withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { FakeZkBroker, goodAnswer, silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { acceptingAnswer, FakeZkBroker, noAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
@@ -21,7 +21,7 @@ function proposed(request: NodeRequest | undefined): unknown {
   return (
     partition && [
       partition.partitionEpoch,
-      sorted((partition.newIsrWithEpochs ?? []).map(({ brokerId }) => brokerId)),
+      sortedIds((partition.newIsrWithEpochs ?? []).map(({ brokerId }) => brokerId)),
     ]
   );
 }
@@ -60,7 +60,7 @@ export default defineCase({
     const { apiKeys } = await client.call('ApiVersions', 0, {});
     controller.answerTo = (request) => {
       if (request.api === 'ApiVersions') return { errorCode: NONE, apiKeys };
-      return request.api === 'AlterPartition' ? silence : goodAnswer(request);
+      return request.api === 'AlterPartition' ? noAnswer : acceptingAnswer(request);
     };
     const catchUp = async ({ id }: FakeZkBroker): Promise<unknown> =>
       await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });

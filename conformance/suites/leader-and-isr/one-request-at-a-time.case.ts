@@ -6,13 +6,13 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { untilLeader } from '../../testkit/cluster/replicas.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
 import {
+  acceptingAnswer,
+  closeConnection,
   FakeZkBroker,
-  goodAnswer,
-  hangUp,
-  partitionsOf,
-  silence,
+  noAnswer,
+  requestedPartitions,
 } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 
@@ -33,31 +33,31 @@ export default defineCase({
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
 
-    fake.answerTo = () => silence;
-    await createAssigned({ client, zookeeper }, first, [[node, slow]]);
+    fake.answerTo = () => noAnswer;
+    await createTopicByZnode({ client, zookeeper }, first, [[node, slow]]);
     await fake.waitFor(
       promised('CTL-002', 'a request for the first topic'),
       () => fake.waiting !== undefined,
     );
     const sent = fake.requests.length;
-    await createAssigned({ client, zookeeper }, second, [[node, slow]]);
+    await createTopicByZnode({ client, zookeeper }, second, [[node, slow]]);
     await untilLeader(context, second, [node]);
     await fake.serveFor(400);
     expect('CTL-001', fake.requests.length, 'requests while the first has no response').equals(sent);
 
     const open = fake.waiting!;
-    await fake.answer(open, hangUp);
+    await fake.answer(open, closeConnection);
     const repeated = (await fake.eventually(({ length }) => length > sent))[sent];
     expect('CTL-001', repeated?.api, 'request after the connection has ended').equals(open.api);
     expect('CTL-001', repeated?.body, 'its content').equals(open.body);
 
-    fake.answerTo = goodAnswer;
+    fake.answerTo = acceptingAnswer;
     if (fake.waiting) await fake.answer(fake.waiting);
     const topicsIn = (requests: readonly NodeRequest[]): string[] =>
       requests
         .slice(sent)
         .filter(isApi('LeaderAndIsr'))
-        .flatMap(partitionsOf)
+        .flatMap(requestedPartitions)
         .map(({ topic }) => topic);
     const seen = await fake.eventually((requests) => topicsIn(requests).includes(second));
     expect('CTL-001', topicsIn(seen), 'topics in LeaderAndIsr').equals([first, second]);

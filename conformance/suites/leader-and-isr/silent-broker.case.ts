@@ -7,7 +7,7 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { errorOfCreation, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfCreation, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -34,7 +34,7 @@ export default defineCase({
     await untilInSync(client, led, [silent, other]);
     const producer = await IdempotentProducer.open(client, led);
     await producer.write(1, 'a');
-    const before = await storedPartition(zookeeper, led);
+    const before = await readStateZnode(zookeeper, led);
 
     await cluster.cut(controller, silent);
     await cluster.cut(silent, controller);
@@ -49,7 +49,7 @@ export default defineCase({
         'cluster-state',
       ).equals(other);
     }
-    expect('CTL-005', await storedPartition(zookeeper, led), 'partition of the silent broker').equals(before);
+    expect('CTL-005', await readStateZnode(zookeeper, led), 'partition of the silent broker').equals(before);
 
     await cluster.mend(controller, silent);
     await cluster.mend(silent, controller);

@@ -1,7 +1,7 @@
 import { FENCED_LEADER_EPOCH, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
     expect('CTL-020', old.partitions, 'results for an old leader epoch', 'error').equals([
       FENCED_LEADER_EPOCH,
     ]);
-    expect('CTL-020', await endOffset(client, topic), 'log end offset after it').equals(2n);
+    expect('CTL-020', await readEndOffset(client, topic), 'log end offset after it').equals(2n);
     const unknown = await controller.stopReplica(topic, { partitionIndex: 7, deletePartition: true });
     expect(
       'CTL-022',
@@ -37,10 +37,10 @@ export default defineCase({
     const stopped = await controller.stopReplica(topic, { leaderEpoch: 6 });
     expect('CTL-021', stopped.partitions, 'results without delete_partition', 'error').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 7 });
-    expect('CTL-021', await endOffset(client, topic), 'log end offset after it').equals(2n);
+    expect('CTL-021', await readEndOffset(client, topic), 'log end offset after it').equals(2n);
     const deleted = await controller.stopReplica(topic, { leaderEpoch: -2, deletePartition: true });
     expect('CTL-021', deleted.partitions, 'results with delete_partition', 'error').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 8, isNew: true });
-    expect('CTL-021', await endOffset(client, topic), 'log end offset of the new replica').equals(0n);
+    expect('CTL-021', await readEndOffset(client, topic), 'log end offset of the new replica').equals(0n);
   },
 });

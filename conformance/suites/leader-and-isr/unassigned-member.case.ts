@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { controllerData, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const removed = 901;
 
@@ -28,7 +28,8 @@ export default defineCase({
     const writeWith = async (isr: number[], epoch: number): Promise<number> => {
       const state = { leaderEpoch: epoch, partitionEpoch: epoch, replicas: [node], isr };
       await controller.leaderAndIsr(topic, state, { controllerId: removed });
-      return (await client.produce(topic, 0, await aBatch(client), { connection, timeoutMs: 500 })).errorCode;
+      return (await client.produce(topic, 0, await oneRecordBatch(client), { connection, timeoutMs: 500 }))
+        .errorCode;
     };
 
     const isAcknowledged = (await writeWith([node, removed], 5)) === NONE;

@@ -2,12 +2,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import {
+  encodeMessage,
   type Format,
-  message,
   messageSet,
-  three,
-  wrapped,
-  wrapper,
+  threeMessages,
+  wrapBytes,
+  wrapMessages,
 } from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
@@ -26,15 +26,15 @@ export default defineCase({
     const topic = topicName();
     const format = axis.format as Format;
     await client.createTopic(topic);
-    const set = three(await wallClock(client));
-    const bad = message(format, { ...set[0], crc: 0x1234_5678 });
+    const set = threeMessages(await wallClock(client));
+    const bad = encodeMessage(format, { ...set[0], crc: 0x1234_5678 });
     const wrong: readonly [string, Uint8Array][] = [
       ['one message', bad],
       ['the last of a set', joinBytes([messageSet(format, set), bad])],
-      ['a wrapper', wrapper(format, 'gzip', set, { crc: 1 })],
+      ['a wrapper', wrapMessages(format, 'gzip', set, { crc: 1 })],
       [
         'a message in a wrapper',
-        wrapped(format, 'gzip', joinBytes([message(format, set[0]!), bad]), { offset: 1n }),
+        wrapBytes(format, 'gzip', joinBytes([encodeMessage(format, set[0]!), bad]), { offset: 1n }),
       ],
     ];
     await context.eachExample(wrong, async ([what, bytes]) => {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
-import { fetchOld, timeless } from '../../testkit/records/legacy-messages.ts';
+import { asFormat0, fetchAsOldConsumer } from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/fetch-messages',
@@ -33,7 +33,7 @@ export default defineCase({
     ];
     for (const records of sent) await client.store(topic, 0, batch(records));
     const stored = contents(await client.fetchAll(topic, 0)).map((one) => ({ ...one, headers: [] }));
-    const { seen, batches } = await fetchOld(context, topic, version);
+    const { seen, batches } = await fetchAsOldConsumer(context, topic, version);
     const format = version < 2 ? 0 : 1;
     expect('OLD-012', [...new Set(batches.map(({ magic }) => magic))], 'formats in the response')
       .equals([format])
@@ -43,7 +43,9 @@ export default defineCase({
       batches.every(({ crcValid }) => crcValid),
       'valid checksums',
     ).equals(true);
-    expect('OLD-013.1', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
+    expect('OLD-013.1', seen, 'records for an old consumer').equals(
+      format === 0 ? asFormat0(stored) : stored,
+    );
     const types = [...new Set(batches.map(({ timestampType }) => timestampType))];
     expect('OLD-013.2', types, 'timestamp types').equals([format === 0 ? 'NoTimestampType' : axis.stamp]);
     evidence('seen', seen.length + 1);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { fetchOld } from '../../testkit/records/legacy-messages.ts';
+import { fetchAsOldConsumer } from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/fetch-refused',
@@ -21,7 +21,7 @@ export default defineCase({
     await client.store(zstd, 0, batch(records(3, now)));
     await client.store(zstd, 0, batch(records(2, now), { codec: 'zstd' }));
     await client.store(zstd, 0, batch(records(2, now)));
-    const before = await fetchOld(context, zstd, version);
+    const before = await fetchAsOldConsumer(context, zstd, version);
     expect(
       'OLD-017.2',
       before.seen.map(({ offset }) => offset),
@@ -32,7 +32,7 @@ export default defineCase({
       const { errorCode } = await client.fetch(zstd, 0, from, { version });
       expect('OLD-017', errorCode, `error code at offset ${from}`).isError('UNSUPPORTED_COMPRESSION_TYPE');
     });
-    const behind = await fetchOld(context, zstd, version, 5n);
+    const behind = await fetchAsOldConsumer(context, zstd, version, 5n);
     expect(
       'OLD-017',
       behind.seen.map(({ offset }) => offset),

@@ -2,12 +2,12 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
 import {
-  fetchOld,
+  asFormat0,
+  fetchAsOldConsumer,
   lastOffsetOf,
   lz4Checksum,
   lz4ChecksumAt,
   oldCodecs,
-  timeless,
 } from '../../testkit/records/legacy-messages.ts';
 import { codecNames, decompressPartly } from '../../wire/compression.ts';
 import { parseLegacyBatch } from '../../wire/legacy.ts';
@@ -54,7 +54,7 @@ export default defineCase({
     const now = await wallClock(client);
     for (const count of [1, 5, 60]) await client.store(topic, 0, batch(records(count, now), { codec }));
     const stored = contents(await client.fetchAll(topic, 0));
-    const { seen, batches } = await fetchOld(context, topic, version);
+    const { seen, batches } = await fetchAsOldConsumer(context, topic, version);
     const format = version < 2 ? 0 : 1;
     expect(
       'OLD-015.1',
@@ -62,7 +62,9 @@ export default defineCase({
       'codecs',
     ).equals([codec, codec, codec]);
     expect('OLD-015.1', batches.map(lastOffsetOf), 'offsets of the wrappers', 'offset').equals([0n, 5n, 65n]);
-    expect('OLD-015.1', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
+    expect('OLD-015.1', seen, 'records for an old consumer').equals(
+      format === 0 ? asFormat0(stored) : stored,
+    );
     for (const [number, base] of [0n, 1n, 6n].entries()) {
       const wrapper = batches[number]!;
       const expected = wrapper.records.map((_, at) => (format === 0 ? base : 0n) + BigInt(at));

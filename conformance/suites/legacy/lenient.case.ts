@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { endOffset, expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { expectAppended, expectRefused, readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
-import { message, messageSet, three } from '../../testkit/records/legacy-messages.ts';
+import { encodeMessage, messageSet, threeMessages } from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
 export default defineCase({
@@ -20,7 +20,7 @@ export default defineCase({
     const version = Number(axis.version);
     await client.createTopic(topic);
     const now = await wallClock(client);
-    const cut = message(1, { value: 'only an incomplete message', timestamp: now }).slice(0, 30);
+    const cut = encodeMessage(1, { value: 'only an incomplete message', timestamp: now }).slice(0, 30);
     await context.eachExample(
       [
         ['no bytes', new Uint8Array(0)],
@@ -37,14 +37,14 @@ export default defineCase({
         ]).equals([NONE, -1n]);
       },
     );
-    expect('OLD-010', await endOffset(client, topic), 'end of the log').equals(0n);
-    const torn = joinBytes([messageSet(1, three(now)), cut]);
+    expect('OLD-010', await readEndOffset(client, topic), 'end of the log').equals(0n);
+    const torn = joinBytes([messageSet(1, threeMessages(now)), cut]);
     await invalidRequest(
       'OLD-010',
       'Produce',
       expectAppended(context, 'OLD-010', topic, torn, { what: 'three messages and a cut one', version }),
     );
-    expect('OLD-010', await endOffset(client, topic), 'end of the log').equals(3n);
+    expect('OLD-010', await readEndOffset(client, topic), 'end of the log').equals(3n);
     const modern = batch(records(2, now));
     await invalidRequest(
       'OLD-011',

@@ -3,14 +3,14 @@ import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { concat, contents } from '../../testkit/records/batches.ts';
 import {
+  encodeMessage,
   type Format,
   type Message,
-  message,
   messageSet,
-  seenOf,
-  three,
-  wrapped,
-  wrapper,
+  recordsOfMessages,
+  threeMessages,
+  wrapBytes,
+  wrapMessages,
 } from '../../testkit/records/legacy-messages.ts';
 import { crc32 } from '../../wire/crc32c.ts';
 
@@ -24,8 +24,8 @@ function shortened(bytes: Uint8Array, length: number): Uint8Array {
 }
 
 function malformed(format: Format, timestamp: bigint): Record<string, Uint8Array> {
-  const whole = message(format, { key: 'long key', value: 'v', timestamp });
-  const empty = message(format, { timestamp });
+  const whole = encodeMessage(format, { key: 'long key', value: 'v', timestamp });
+  const empty = encodeMessage(format, { timestamp });
   return {
     'a value without its last byte': shortened(whole, whole.length - 1),
     'a value without the last byte of its length': shortened(whole, whole.length - 2),
@@ -58,35 +58,38 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);
-    const sound = messageSet(format, three(now));
+    const sound = messageSet(format, threeMessages(now));
     const refuse = async (what: string, bytes: Uint8Array) =>
       await expectRefused(context, 'OLD-030', topic, bytes, { what, version });
     await context.eachExample(Object.entries(malformed(format, now)), async ([what, bytes]) => {
       await refuse(`${what} behind other messages`, concat(sound, bytes));
-      await refuse(`${what} in a wrapper`, wrapped(format, 'gzip', concat(sound, bytes), { offset: 3n }));
+      await refuse(`${what} in a wrapper`, wrapBytes(format, 'gzip', concat(sound, bytes), { offset: 3n }));
     });
-    const tooSmall = shortened(message(format, {}), 25);
+    const tooSmall = shortened(encodeMessage(format, {}), 25);
     await refuse('a size of 13 behind other messages', concat(sound, tooSmall));
     await refuse(
       'a size of 13 in a wrapper',
-      wrapped(format, 'gzip', concat(sound, tooSmall), { offset: 3n }),
+      wrapBytes(format, 'gzip', concat(sound, tooSmall), { offset: 3n }),
     );
     await context.eachExample([1, 2, 3], async (attributes) => {
       await refuse(
         `a wrapper of codec ${attributes} with three bytes`,
-        message(format, { attributes, value: 'abc', timestamp: now }),
+        encodeMessage(format, { attributes, value: 'abc', timestamp: now }),
       );
     });
     if (format === 1)
-      await refuse('a wrapper before its last message', wrapper(1, 'gzip', three(now), { offset: 1n }));
+      await refuse(
+        'a wrapper before its last message',
+        wrapMessages(1, 'gzip', threeMessages(now), { offset: 1n }),
+      );
 
     const shortest = edges(now).slice(0, 1);
     await context.eachRequiredExample(
       [
         ['the shortest message', shortest, messageSet(format, shortest)],
-        ['a wrapper of one message', shortest, wrapper(format, 'gzip', shortest)],
+        ['a wrapper of one message', shortest, wrapMessages(format, 'gzip', shortest)],
         ['messages at the limits', edges(now), messageSet(format, edges(now))],
-        ['a wrapper of messages at the limits', edges(now), wrapper(format, 'lz4', edges(now))],
+        ['a wrapper of messages at the limits', edges(now), wrapMessages(format, 'lz4', edges(now))],
       ] as const,
       async ([what, specs, bytes]) => {
         const { errorCode, baseOffset } = await expectAppended(context, 'OLD-001', topic, bytes, {
@@ -95,7 +98,9 @@ export default defineCase({
         });
         if (errorCode !== NONE) return;
         const batches = await client.fetchAll(topic, 0, baseOffset);
-        expect('OLD-001', contents(batches), `records of ${what}`).equals(seenOf(format, specs, baseOffset));
+        expect('OLD-001', contents(batches), `records of ${what}`).equals(
+          recordsOfMessages(format, specs, baseOffset),
+        );
       },
     );
     await client.expectAlive();

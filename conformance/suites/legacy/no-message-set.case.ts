@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
-import { message, messageSet, three, wrapped, wrapper } from '../../testkit/records/legacy-messages.ts';
+import {
+  encodeMessage,
+  messageSet,
+  threeMessages,
+  wrapBytes,
+  wrapMessages,
+} from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
 export default defineCase({
@@ -18,30 +24,33 @@ export default defineCase({
     const topic = topicName();
     const version = Number(axis.version);
     await client.createTopic(topic);
-    const set = three(await wallClock(client));
+    const set = threeMessages(await wallClock(client));
     for (const format of [0, 1] as const) {
-      const nested = wrapped(format, 'gzip', wrapper(format, 'gzip', set), { offset: 2n });
+      const nested = wrapBytes(format, 'gzip', wrapMessages(format, 'gzip', set), { offset: 2n });
       const wrong: readonly [string, Uint8Array][] = [
         [
           'a wrapper without a value',
-          message(format, { attributes: 1, key: null, value: null, timestamp: 1n }),
+          encodeMessage(format, { attributes: 1, key: null, value: null, timestamp: 1n }),
         ],
-        ['a wrapper around nothing', wrapped(format, 'gzip', new Uint8Array(0))],
+        ['a wrapper around nothing', wrapBytes(format, 'gzip', new Uint8Array(0))],
         ['a wrapper around a wrapper', nested],
-        ['a wrapper behind a message', joinBytes([message(format, set[0]!), wrapper(format, 'gzip', set)])],
-        ['two wrappers', joinBytes([wrapper(format, 'gzip', set), wrapper(format, 'gzip', set)])],
+        [
+          'a wrapper behind a message',
+          joinBytes([encodeMessage(format, set[0]!), wrapMessages(format, 'gzip', set)]),
+        ],
+        ['two wrappers', joinBytes([wrapMessages(format, 'gzip', set), wrapMessages(format, 'gzip', set)])],
         ['two formats', joinBytes([messageSet(format, set), messageSet(format === 0 ? 1 : 0, set)])],
         [
           'two formats in a wrapper',
-          wrapped(format, 'gzip', messageSet(format === 0 ? 1 : 0, set), { offset: 2n }),
+          wrapBytes(format, 'gzip', messageSet(format === 0 ? 1 : 0, set), { offset: 2n }),
         ],
       ];
       await context.eachExample(wrong, async ([what, bytes]) => {
         await expectRefused(context, 'OLD-006', topic, bytes, { what: `${what}, format ${format}`, version });
       });
-      const zstd = wrapper(format, 'zstd', set);
+      const zstd = wrapMessages(format, 'zstd', set);
       await expectRefused(context, 'OLD-007', topic, zstd, { what: `zstd in format ${format}`, version });
-      const unknown = message(format, { attributes: 6, value: 'x', timestamp: 1n });
+      const unknown = encodeMessage(format, { attributes: 6, value: 'x', timestamp: 1n });
       await expectRefused(context, 'OLD-007', topic, unknown, {
         what: `codec 6 in format ${format}`,
         version,

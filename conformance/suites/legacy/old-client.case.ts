@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { assignedTo } from '../../driver/topics/leaders.ts';
 import { promised } from '../../driver/waits.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { messageSet, seenOf, three } from '../../testkit/records/legacy-messages.ts';
+import { messageSet, recordsOfMessages, threeMessages } from '../../testkit/records/legacy-messages.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -46,7 +46,7 @@ export default defineCase({
       timeoutMs: 20_000,
       intervalMs: 50,
     });
-    const set = three(0n);
+    const set = threeMessages(0n);
     const partitionData = [{ index: 0, records: messageSet(0, set) }];
     const produce = { acks: 1, timeoutMs: 15_000, topicData: [{ name: topic, partitionData }] };
     const appended = first(first((await ask('Produce', produce)).responses).partitionResponses);
@@ -60,7 +60,7 @@ export default defineCase({
     const fetched = await ask('Fetch', { replicaId: -1, maxWaitMs: 500, minBytes: 1, topics });
     const bytes = (first(first(fetched.responses).partitions).records ?? new Uint8Array(0)) as Uint8Array;
     const seen = contents(parseBatches(bytes, { tolerant: true }));
-    expect('OLD-012', seen, 'Fetch response').equals(seenOf(0, set));
+    expect('OLD-012', seen, 'Fetch response').equals(recordsOfMessages(0, set));
     const deleted = first((await ask('DeleteTopics', { topicNames: [topic], timeoutMs: 30_000 })).responses);
     if (deleted.errorCode === NONE) evidence('lived');
   },

@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, everyShape, type Piece, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import {
+  everyLegacyShape,
+  joinPieces,
+  type Piece,
+  plantSegments,
+  recordsOfPieces,
+} from '../../testkit/files/legacy-segments.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, flipBit, records } from '../../testkit/records/batches.ts';
-import { expectEnd } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset } from '../../testkit/records/log-contents.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
 /**
@@ -29,32 +35,34 @@ export default defineCase({
     // is truncated, and one ends with an unknown format. Recovery must keep the records before the damage.
     const { client, expect, evidence, topicName } = context;
     const now = await wallClock(client);
-    const pieces = everyShape(now);
+    const pieces = everyLegacyShape(now);
     const segments = new Map<string, Uint8Array>();
     const kept = new Map<string, readonly Piece[]>();
     for (const { piece, at } of damages) {
       const topic = topicName(`piece-${piece}`);
       const damaged = { ...pieces[piece]!, bytes: flipBit(pieces[piece]!.bytes, at(pieces[piece]!), 1) };
-      segments.set(topic, bytesOf([...pieces.slice(0, piece), damaged, ...pieces.slice(piece + 1)]));
+      segments.set(topic, joinPieces([...pieces.slice(0, piece), damaged, ...pieces.slice(piece + 1)]));
       kept.set(topic, pieces.slice(0, piece));
     }
     const torn = topicName('torn');
-    segments.set(torn, bytesOf(pieces).slice(0, -3));
+    segments.set(torn, joinPieces(pieces).slice(0, -3));
     kept.set(torn, pieces.slice(0, -1));
     const strange = topicName('strange');
     const unknown = batch(records(1, now), { baseOffset: 19n, magic: 3, partitionLeaderEpoch: 0 });
-    segments.set(strange, joinBytes([bytesOf(pieces), unknown]));
+    segments.set(strange, joinBytes([joinPieces(pieces), unknown]));
     for (const topic of segments.keys()) await client.createTopic(topic);
-    await plant(context, 'kill', segments);
+    await plantSegments(context, 'kill', segments);
     await context.eachExample(kept, async ([topic, before]) => {
       const seen = contents(await client.fetchAll(topic, 0));
-      expect('OLD-024', seen, `records of ${topic}`).equals(seenIn(before));
-      await expectEnd(context, 'OLD-024', topic, BigInt(seenIn(before).length));
+      expect('OLD-024', seen, `records of ${topic}`).equals(recordsOfPieces(before));
+      await expectEndOffset(context, 'OLD-024', topic, BigInt(recordsOfPieces(before).length));
       evidence('recovered');
     });
     const { batches } = await client.fetch(strange, 0, 0n);
-    expect('OLD-027', contents(batches), 'records before a batch of format 3').equals(seenIn(pieces));
-    const end = await endOffset(client, strange);
+    expect('OLD-027', contents(batches), 'records before a batch of format 3').equals(
+      recordsOfPieces(pieces),
+    );
+    const end = await readEndOffset(client, strange);
     expect('OLD-027', end, 'end of the log with a batch of format 3').oneOf([19n, 20n], 'AMB-OLD-1');
     evidence('recovered');
   },

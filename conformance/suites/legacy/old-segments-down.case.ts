@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, everyShape, type Piece, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import {
+  everyLegacyShape,
+  joinPieces,
+  type Piece,
+  plantSegments,
+  recordsOfPieces,
+} from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { fetchOld, timeless } from '../../testkit/records/legacy-messages.ts';
+import { asFormat0, fetchAsOldConsumer } from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
 const producer = { producerId: 4_000n, producerEpoch: 0 };
@@ -42,28 +48,28 @@ export default defineCase({
     await client.createTopic(ancient);
     await client.createTopic(marked);
     const now = await wallClock(client);
-    const pieces = everyShape(now);
+    const pieces = everyLegacyShape(now);
     const transaction = withMarker(now);
-    await plant(
+    await plantSegments(
       context,
       'kill',
       new Map([
-        [ancient, bytesOf(pieces)],
+        [ancient, joinPieces(pieces)],
         [marked, transaction.bytes],
       ]),
     );
-    const { seen, batches } = await fetchOld(context, ancient, version);
-    const shown = (piece: Piece) => (version < 2 ? timeless(piece.seen) : piece.seen);
+    const { seen, batches } = await fetchAsOldConsumer(context, ancient, version);
+    const shown = (piece: Piece) => (version < 2 ? asFormat0(piece.seen) : piece.seen);
     expect('OLD-026', seen, 'records of old segments').equals(pieces.flatMap(shown));
     const formats = [...new Set(batches.map(({ magic }) => magic))].sort();
     expect('OLD-026', formats, 'formats').equals(version < 2 ? [0] : [0, 1]);
-    const untouched = version < 2 ? bytesOf([pieces[0]!, pieces[1]!]) : bytesOf(pieces);
+    const untouched = version < 2 ? joinPieces([pieces[0]!, pieces[1]!]) : joinPieces(pieces);
     const sent = joinBytes(batches.map(({ bytes }) => bytes)).slice(0, untouched.length);
     expect('OLD-026', sent, 'messages that need no conversion').equals(untouched);
-    const commits = await fetchOld(context, marked, version);
+    const commits = await fetchAsOldConsumer(context, marked, version);
     const offsets = commits.seen.map(({ offset }) => offset);
     expect('OLD-016', offsets, 'offsets around a commit marker', 'records').equals([0n, 1n, 3n]);
     expect('OLD-016', commits.seen, 'records around a commit marker').equals(shown(transaction));
-    evidence('records', seenIn(pieces).length + commits.seen.length);
+    evidence('records', recordsOfPieces(pieces).length + commits.seen.length);
   },
 });

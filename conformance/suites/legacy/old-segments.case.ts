@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
-import { bytesOf, everyShape, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
-import { endOffset, expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
+import {
+  everyLegacyShape,
+  joinPieces,
+  plantSegments,
+  recordsOfPieces,
+} from '../../testkit/files/legacy-segments.ts';
+import { expectAppended, readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { joinBytes } from '../../wire/bytes.ts';
@@ -23,20 +28,20 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);
-    const pieces = everyShape(now);
-    const stored = bytesOf(pieces);
-    await plant(context, axis.how === 'clean' ? 'clean' : 'kill', new Map([[topic, stored]]));
-    expect('OLD-022', await endOffset(client, topic), 'end of the log').equals(19n);
+    const pieces = everyLegacyShape(now);
+    const stored = joinPieces(pieces);
+    await plantSegments(context, axis.how === 'clean' ? 'clean' : 'kill', new Map([[topic, stored]]));
+    expect('OLD-022', await readEndOffset(client, topic), 'end of the log').equals(19n);
     const seen = contents(await client.fetchAll(topic, 0));
-    expect('OLD-022', seen, 'the records').equals(seenIn(pieces));
+    expect('OLD-022', seen, 'the records').equals(recordsOfPieces(pieces));
     evidence('records', seen.length);
     const range = client.versions('Fetch')!;
-    await context.eachExample(sequence(Math.max(4, range.min), range.max + 1), async (version) => {
+    await context.eachExample(numberRange(Math.max(4, range.min), range.max + 1), async (version) => {
       const answer = await client.fetch(topic, 0, 0n, { version });
       expect('OLD-022', answer.records, `bytes from Fetch v${version}`).equals(stored);
       evidence('versions');
     });
-    await context.eachExample(sequence(0n, 19n), async (from) => {
+    await context.eachExample(numberRange(0n, 19n), async (from) => {
       const { batches } = await client.fetch(topic, 0, from);
       const offsets = contents(batches).map(({ offset }) => offset);
       expect('OLD-022', offsets.includes(from), `a Fetch at ${from} returns that record`).equals(true);
@@ -47,7 +52,9 @@ export default defineCase({
     await cluster.restart(cluster.nodes[0]!, axis.how === 'clean' ? 'kill' : 'clean');
     await untilServed(client, topic);
     const all = await client.fetchAll(topic, 0);
-    expect('OLD-023', contents(all).slice(0, 19), 'the old records, after a restart').equals(seenIn(pieces));
+    expect('OLD-023', contents(all).slice(0, 19), 'the old records, after a restart').equals(
+      recordsOfPieces(pieces),
+    );
     const last = all.at(-1)!;
     expect('OLD-023', [last.magic, last.baseOffset, last.recordsCount], 'the new batch').equals([2, 19n, 2]);
     const file = await cluster.disk(cluster.nodes[0]!).read(`${topic}-0/00000000000000000000.log`);

@@ -1,6 +1,11 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { bytesOf, packed, plain, plant } from '../../testkit/files/legacy-segments.ts';
+import {
+  joinPieces,
+  plainMessages,
+  plantSegments,
+  storedWrapper,
+} from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -22,22 +27,22 @@ export default defineCase({
     const now = await wallClock(client);
     const at = (times: readonly bigint[]) =>
       times.map((each) => ({ key: 'k', value: `${each}`, timestamp: now + each }));
-    // `plain` and `packed` (compressed) take the format first and the base offset last. Times are relative to
+    // `plainMessages` and `storedWrapper` (compressed) take the format first and the base offset last. Times are relative to
     // now.
     const segments = new Map([
       [
         timed,
-        bytesOf([
-          plain(0, at([0n, 0n]), 0n),
-          plain(1, at([10n, 30n, 20n]), 2n),
-          packed(1, 'gzip', at([25n, 50n, 40n]), 5n),
-          packed(0, 'gzip', at([0n, 0n]), 8n),
-          packed(1, 'snappy', at([60n, 70n]), 10n),
+        joinPieces([
+          plainMessages(0, at([0n, 0n]), 0n),
+          plainMessages(1, at([10n, 30n, 20n]), 2n),
+          storedWrapper(1, 'gzip', at([25n, 50n, 40n]), 5n),
+          storedWrapper(0, 'gzip', at([0n, 0n]), 8n),
+          storedWrapper(1, 'snappy', at([60n, 70n]), 10n),
         ]),
       ],
-      [without, bytesOf([plain(0, at([0n, 0n]), 0n), packed(0, 'gzip', at([0n, 0n]), 2n)])],
+      [without, joinPieces([plainMessages(0, at([0n, 0n]), 0n), storedWrapper(0, 'gzip', at([0n, 0n]), 2n)])],
     ]);
-    await plant(context, axis.how === 'clean' ? 'clean' : 'kill', segments);
+    await plantSegments(context, axis.how === 'clean' ? 'clean' : 'kill', segments);
     // Each row has the time to look up, and the offset and time that must be found.
     const answers: readonly (readonly [bigint, bigint, bigint])[] = [
       [-1_000n, 2n, 10n],

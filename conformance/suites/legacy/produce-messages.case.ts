@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { type Format, messageSet, seenOf, three, timeless } from '../../testkit/records/legacy-messages.ts';
+import {
+  asFormat0,
+  type Format,
+  messageSet,
+  recordsOfMessages,
+  threeMessages,
+} from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/produce-messages',
@@ -17,7 +23,11 @@ export default defineCase({
     const version = Number(axis.version);
     await client.createTopic(topic, { configs: { 'message.timestamp.type': String(axis.stamp) } });
     const before = await wallClock(client);
-    const sets = [three(before), [{ key: 'k', value: 'alone', timestamp: before }], three(before - 100n)];
+    const sets = [
+      threeMessages(before),
+      [{ key: 'k', value: 'alone', timestamp: before }],
+      threeMessages(before - 100n),
+    ];
     let end = 0n;
     await eachRequiredExample(sets, async (set) => {
       const result = await client.produce(topic, 0, messageSet(format, set), { version });
@@ -29,14 +39,14 @@ export default defineCase({
     const after = await wallClock(client);
     const batches = await client.fetchAll(topic, 0);
     const seen = contents(batches);
-    const expected = seenOf(format, sets.flat());
+    const expected = recordsOfMessages(format, sets.flat());
     expect('OLD-001', [...new Set(batches.map(({ magic }) => magic))], 'stored formats').equals([2]);
     expect(
       'OLD-001',
       batches.every(({ crcValid }) => crcValid),
       'valid checksums',
     ).equals(true);
-    expect('OLD-001', timeless(seen), 'stored records').equals(timeless(expected));
+    expect('OLD-001', asFormat0(seen), 'stored records').equals(asFormat0(expected));
     const times = seen.map(({ timestamp }) => timestamp);
     if (axis.stamp === 'CreateTime') {
       expect('OLD-002.1', times, 'stored timestamps', 'time').equals(

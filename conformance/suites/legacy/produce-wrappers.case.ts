@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { type Format, oldCodecs, seenOf, three, wrapper } from '../../testkit/records/legacy-messages.ts';
+import {
+  type Format,
+  oldCodecs,
+  recordsOfMessages,
+  threeMessages,
+  wrapMessages,
+} from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/produce-wrappers',
@@ -18,15 +24,15 @@ export default defineCase({
     const format = axis.format as Format;
     const codec = axis.codec as (typeof oldCodecs)[number];
     await client.createTopic(topic);
-    const set = three(await wallClock(client));
+    const set = threeMessages(await wallClock(client));
     const many = Array.from({ length: 40 }, (_, at) => ({
       ...set[at % 3]!,
       value: `${'v'.repeat(50)}${at}`,
     }));
     const sent = [
-      { set, bytes: wrapper(format, codec, set) },
-      { set: many, bytes: wrapper(format, codec, many) },
-      { set, bytes: wrapper(format, codec, set, { rightChecksum: true }) },
+      { set, bytes: wrapMessages(format, codec, set) },
+      { set: many, bytes: wrapMessages(format, codec, many) },
+      { set, bytes: wrapMessages(format, codec, set, { rightChecksum: true }) },
     ];
     let end = 0n;
     await eachRequiredExample(sent, async ({ set: records, bytes }) => {
@@ -40,7 +46,7 @@ export default defineCase({
     expect('OLD-031', shapes, 'format, codec and size of each batch').equals(
       sent.map(({ set: records }) => [2, codec, records.length]),
     );
-    const expected = seenOf(
+    const expected = recordsOfMessages(
       format,
       sent.flatMap(({ set: records }) => records),
     );

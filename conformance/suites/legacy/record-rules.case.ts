@@ -1,7 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
-import { type Format, message, messageSet, wrapper } from '../../testkit/records/legacy-messages.ts';
+import {
+  encodeMessage,
+  type Format,
+  messageSet,
+  wrapMessages,
+} from '../../testkit/records/legacy-messages.ts';
 
 const day = 86_400_000n;
 
@@ -30,7 +35,7 @@ export default defineCase({
     const now = await wallClock(client);
     const set = (keys: readonly (string | null)[], times: readonly bigint[], valueBytes = 1) => {
       const specs = keys.map((key, at) => ({ key, value: 'x'.repeat(valueBytes), timestamp: times[at]! }));
-      return axis.packed === true ? wrapper(format, 'gzip', specs) : messageSet(format, specs);
+      return axis.packed === true ? wrapMessages(format, 'gzip', specs) : messageSet(format, specs);
     };
     const keyless = set(['a', null, 'c'], [now, now, now]);
     const refusal = await expectRefused(context, 'OLD-008', compact, keyless, { what: 'no key', version });
@@ -46,7 +51,7 @@ export default defineCase({
       });
       expect('OLD-008', errorCode, 'error code for a timestamp that is too old').isError('INVALID_TIMESTAMP');
     } else await expectAppended(context, 'OLD-008', bounded, old, { what: 'no time at all', version });
-    const big = message(format, { key: 'k', value: 'x'.repeat(600), timestamp: now });
+    const big = encodeMessage(format, { key: 'k', value: 'x'.repeat(600), timestamp: now });
     const many = set(
       Array.from({ length: 60 }, () => 'key-key-key-key'),
       Array.from({ length: 60 }, () => now),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { inapplicable } from '../../driver/endings.ts';
-import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
+import { sendOnNewConnection, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 /** First versions of release 4. */
 const firstVersions = {
@@ -34,8 +34,8 @@ export default defineCase({
     const row = rows.find(({ apiKey }) => apiKey === apiKeys[api]);
     if (row === undefined) return inapplicable(`${api} is not advertised`);
     expect('OLD-029', row.minVersion, `lowest version of ${api}`).equals(firstVersions[api]);
-    await eachExample(sequence(0, firstVersions[api]), async (version) => {
-      const reply = await sendAlone(client, plainPayload(api, version));
+    await eachExample(numberRange(0, firstVersions[api]), async (version) => {
+      const reply = await sendOnNewConnection(client, validPayload(api, version));
       expect('OLD-029', reply, `reply to ${api} v${version}`).isClosed();
       evidence('refused');
     });

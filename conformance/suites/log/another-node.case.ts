@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
-import { textOf } from '../../testkit/files/partition-directory.ts';
-import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
+import { readText } from '../../testkit/files/partition-directory.ts';
+import { createWithFourRecords, expectLogUnchanged } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/another-node',
@@ -13,11 +13,11 @@ export default defineCase({
 
   async run(context) {
     const { cluster, expect, evidence } = context;
-    const { topic, before } = await writtenTopic(context);
+    const { topic, before } = await createWithFourRecords(context);
     const node = cluster.nodes[0]!;
     await cluster.stop(node, 'clean');
     const disk = cluster.disk(node);
-    const own = (await textOf(disk, 'meta.properties')) ?? '';
+    const own = (await readText(disk, 'meta.properties')) ?? '';
     const foreign = own.replace(/^(node|broker)\.id=.*$/m, '$1.id=4711');
     expect('RCV-010', foreign, 'meta.properties contains a node id').notEquals(own).orStop();
     await disk.write('meta.properties', new TextEncoder().encode(foreign));
@@ -27,6 +27,6 @@ export default defineCase({
     else evidence('refused');
     await disk.write('meta.properties', new TextEncoder().encode(own));
     await cluster.start(node);
-    await expectUnchanged(context, 'RCV-010', topic, before);
+    await expectLogUnchanged(context, 'RCV-010', topic, before);
   },
 });

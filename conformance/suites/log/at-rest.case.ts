@@ -3,7 +3,7 @@
  * Each time the inspector of `ktck check` reads the files of the topic, and must find no problem.
  */
 import { defineCase } from '../../case.ts';
-import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { expectInspected, inspectedRequirements } from '../../testkit/files/inspected.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -13,7 +13,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 export default defineCase({
   id: 'log/at-rest',
   why: "Every file of a stopped broker's directory is valid, after a clean stop and after a kill.",
-  checks: inspected,
+  checks: inspectedRequirements,
   needs: ['dataDir', 'restart'],
   apis: { InitProducerId: 0 },
   destructive: true,

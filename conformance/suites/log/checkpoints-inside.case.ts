@@ -2,9 +2,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
   checkpointOffset,
-  highWatermarks,
-  recoveryPoints,
-  segmentsOf,
+  highWatermarkFile,
+  readSegments,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -13,11 +13,11 @@ import { lastOffset } from '../../wire/batch.ts';
 
 /** Where the batches in the files of a stopped node end. */
 async function endInFiles(disk: NodeDisk, topic: string): Promise<bigint> {
-  const batches = (await segmentsOf(disk, topic)).flatMap(({ stream }) => stream.batches);
+  const batches = (await readSegments(disk, topic)).flatMap(({ stream }) => stream.batches);
   return batches.length === 0 ? 0n : lastOffset(batches.at(-1)!) + 1n;
 }
 
-const checkpoints = [recoveryPoints, highWatermarks];
+const checkpoints = [recoveryPointFile, highWatermarkFile];
 
 async function expectInside({ expect, evidence }: CaseContext, disk: NodeDisk, topic: string): Promise<void> {
   const end = await endInFiles(disk, topic);
@@ -54,7 +54,7 @@ export default defineCase({
     await untilServed(client, topic);
     await cluster.restart(node, 'kill', async (disk) => {
       await expectInside(context, disk, topic);
-      const last = (await segmentsOf(disk, topic)).at(-1)!;
+      const last = (await readSegments(disk, topic)).at(-1)!;
       await disk.truncate(`${last.stem}.log`, last.sizeBytes - 5);
     });
     await untilServed(client, topic);

@@ -5,18 +5,18 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
-  cleanShutdown,
+  cleanShutdownFile,
   createInSmallSegments,
   epochRows,
-  highWatermarks,
-  leaderEpochs,
-  logStarts,
-  namesIn,
-  recoveryPoints,
+  highWatermarkFile,
+  leaderEpochFile,
+  listDirectory,
+  logStartFile,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/checkpoints-lost',
@@ -33,21 +33,21 @@ export default defineCase({
     await createInSmallSegments(context, topic, 2_048);
     const node = cluster.nodes[0]!;
     const first = await leaderEpochOf(client, topic);
-    await fill(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
+    await fillPartition(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
     await cluster.restart(node, 'clean');
     await untilServed(client, topic);
     const second = await leaderEpochOf(client, topic);
-    await fill(client, topic, { batches: 3, recordsEach: 2, valueBytes: 150 });
-    const before = await served(context, topic);
+    await fillPartition(client, topic, { batches: 3, recordsEach: 2, valueBytes: 150 });
+    const before = await readAllRecords(context, topic);
 
     await cluster.restart(node, 'clean', async (disk) => {
-      const all = await namesIn(disk, '.');
-      for (const name of [cleanShutdown, recoveryPoints, highWatermarks, logStarts]) {
+      const all = await listDirectory(disk, '.');
+      for (const name of [cleanShutdownFile, recoveryPointFile, highWatermarkFile, logStartFile]) {
         if (!all.includes(name)) continue;
         await disk.remove(name);
         evidence('removed');
       }
-      await disk.remove(`${topic}-0/${leaderEpochs}`);
+      await disk.remove(`${topic}-0/${leaderEpochFile}`);
     });
     await untilServed(client, topic);
 
@@ -72,6 +72,6 @@ export default defineCase({
       rows?.slice(0, wanted.length),
       'the first rows of the rebuilt leader-epoch-checkpoint',
     ).equals(wanted.map((row) => row.map(String)));
-    await expectUnchanged(context, 'CKP-003', topic, before);
+    await expectLogUnchanged(context, 'CKP-003', topic, before);
   },
 });

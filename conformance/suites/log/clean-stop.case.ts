@@ -4,15 +4,15 @@ import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
   checkpointRows,
-  cleanShutdown,
+  cleanShutdownFile,
   createInSmallSegments,
   epochRows,
-  highWatermarks,
+  highWatermarkFile,
   indexedSegmentsOf,
   isTrimmed,
-  leaderEpochs,
-  recoveryPoints,
-  textOf,
+  leaderEpochFile,
+  readText,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, records } from '../../testkit/records/batches.ts';
@@ -27,11 +27,11 @@ async function expectStopped(
 ): Promise<void> {
   expect(
     'RCV-007',
-    (await textOf(disk, cleanShutdown)) !== undefined,
+    (await readText(disk, cleanShutdownFile)) !== undefined,
     'the clean shutdown marker exists',
   ).equals(true);
-  for (const name of [recoveryPoints, highWatermarks]) {
-    const rows = checkpointRows(await textOf(disk, name), 3);
+  for (const name of [recoveryPointFile, highWatermarkFile]) {
+    const rows = checkpointRows(await readText(disk, name), 3);
     const mine = rows?.filter(([named]) => named === topic).sort();
     expect('CKP-001', mine, `entries of the topic in ${name}`).equals(
       ends.map((end, partition) => [topic, String(partition), String(end)]),
@@ -46,8 +46,8 @@ async function expectStopped(
       ).equals(true);
       evidence('segments');
     }
-    const epochs = checkpointRows(await textOf(disk, `${topic}-${partition}/${leaderEpochs}`), 2);
-    expect('CKP-001', epochs?.length, `rows of ${leaderEpochs} in partition ${partition}`).equals(1);
+    const epochs = checkpointRows(await readText(disk, `${topic}-${partition}/${leaderEpochFile}`), 2);
+    expect('CKP-001', epochs?.length, `rows of ${leaderEpochFile} in partition ${partition}`).equals(1);
   }
 }
 
@@ -82,7 +82,7 @@ export default defineCase({
     }
     expect(
       'RCV-007',
-      await textOf(cluster.disk(node), cleanShutdown),
+      await readText(cluster.disk(node), cleanShutdownFile),
       'the marker, while the broker runs',
     ).isAbsent();
     const deleted =
@@ -90,13 +90,13 @@ export default defineCase({
     await cluster.restart(node, 'clean', async (disk) => {
       await expectStopped(context, disk, topic, [20, 6]);
       if (deleted?.errorCode !== NONE) return;
-      const [row] = checkpointRows(await textOf(disk, `${topic}-1/${leaderEpochs}`), 2) ?? [];
+      const [row] = checkpointRows(await readText(disk, `${topic}-1/${leaderEpochFile}`), 2) ?? [];
       expect('CKP-006', row?.[1], 'start of the first epoch after DeleteRecords').equals('1');
     });
     await untilServed(client, topic);
     expect(
       'RCV-007',
-      await textOf(cluster.disk(node), cleanShutdown),
+      await readText(cluster.disk(node), cleanShutdownFile),
       'the marker after the next start',
     ).isAbsent();
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
@@ -125,7 +125,7 @@ export default defineCase({
     evidence('epochs', epochs.length + (cluster.zookeeper === undefined ? 0 : 1));
 
     await cluster.restart(node, 'kill', async (disk) => {
-      expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').isAbsent();
+      expect('RCV-007', await readText(disk, cleanShutdownFile), 'the marker after a kill').isAbsent();
     });
   },
 });

@@ -3,9 +3,9 @@
  * `Log` is the list of its batches. Segments are numbered from 0, and −1 is the last one.
  */
 import type { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
-import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
+import { leaderEpochFile } from '../../testkit/files/partition-directory.ts';
 import { flipBit } from '../../testkit/records/batches.ts';
-import { endOf, type Log } from '../../testkit/records/log-scripts.ts';
+import { endOffsetAfter, type Log } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 export interface Crash {
@@ -16,7 +16,7 @@ export interface Crash {
 }
 
 const baseOffsetOfSegment = (segment: number) => (files: PartitionFiles) => files.segment(segment).base;
-const atEnd = (_: PartitionFiles, log: Log): bigint => endOf(log);
+const atEnd = (_: PartitionFiles, log: Log): bigint => endOffsetAfter(log);
 const snapshotAt = (offset: bigint): string => `${String(offset).padStart(20, '0')}.snapshot`;
 
 /** The number of the first batch of the segment in the log. */
@@ -64,7 +64,7 @@ export const crashes: Readonly<Record<string, Crash>> = {
     async damage(files, log) {
       for (const name of await files.names())
         if (name.endsWith('.txnindex') && name >= files.name(1, 'txnindex')) await files.cut(name, 0);
-      await files.writeText(leaderEpochs, `0\n1\n${log[0]!.partitionLeaderEpoch} 0\n`);
+      await files.writeText(leaderEpochFile, `0\n1\n${log[0]!.partitionLeaderEpoch} 0\n`);
       return log;
     },
   },
@@ -72,7 +72,7 @@ export const crashes: Readonly<Record<string, Crash>> = {
     recoveryPoint: atEnd,
     async damage(files, log) {
       const early = await files.read(files.name(1, 'snapshot'));
-      for (const offset of [files.segment(1).base + 1n, files.segment(2).base + 1n, endOf(log) + 1n])
+      for (const offset of [files.segment(1).base + 1n, files.segment(2).base + 1n, endOffsetAfter(log) + 1n])
         await files.write(snapshotAt(offset), early);
       await files.flip(files.name(-1, 'snapshot'), 20);
       await files.write(snapshotAt(files.segment(-2).base + 1n), early.slice(0, 12));

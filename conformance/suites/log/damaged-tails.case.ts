@@ -1,11 +1,15 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
-import { createInSmallSegments, type Segment, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import {
+  createInSmallSegments,
+  readSegments,
+  type Segment,
+} from '../../testkit/files/partition-directory.ts';
 import { flipBit } from '../../testkit/records/batches.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd, expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset, expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
@@ -45,18 +49,18 @@ function placeOf(segments: readonly Segment[], number: number): { segment: Segme
 /** Truncates last batches, flips bits and appends zeros, each in the partitions of another topic. */
 async function damage(disk: NodeDisk, topics: Topics): Promise<void> {
   for (const [partition, cut] of cuts.entries()) {
-    const last = (await segmentsOf(disk, topics.torn, partition)).at(-1)!;
+    const last = (await readSegments(disk, topics.torn, partition)).at(-1)!;
     const batch = last.stream.batches.at(-1);
     if (!batch) unexpected('missing', 'the last segment holds no batch, though records were acknowledged');
     await disk.truncate(`${last.stem}.log`, last.sizeBytes - cut(batch.bytes.length));
   }
   for (const [partition, flip] of flips.entries()) {
-    const { segment, batch } = placeOf(await segmentsOf(disk, topics.flipped, partition), flip.batch);
+    const { segment, batch } = placeOf(await readSegments(disk, topics.flipped, partition), flip.batch);
     const bytes = await disk.read(`${segment.stem}.log`);
     await disk.write(`${segment.stem}.log`, flipBit(bytes, batch.position + flip.at(batch), 2));
   }
   for (const [partition, count] of zeros.entries()) {
-    const last = (await segmentsOf(disk, topics.padded, partition)).at(-1)!;
+    const last = (await readSegments(disk, topics.padded, partition)).at(-1)!;
     const bytes = await disk.read(`${last.stem}.log`);
     await disk.write(`${last.stem}.log`, joinBytes([bytes, new Uint8Array(count)]));
   }
@@ -77,7 +81,7 @@ async function prepare(context: CaseContext): Promise<Topics> {
     [topics.padded, zeros],
   ] as const) {
     await createInSmallSegments(context, topic, 2_048, { partitions: length });
-    const sent = await fill(client, topic, { batches, recordsEach, valueBytes: 150 });
+    const sent = await fillPartition(client, topic, { batches, recordsEach, valueBytes: 150 });
     for (let partition = 1; partition < length; partition++)
       for (const bytes of sent) await client.store(topic, partition, bytes);
   }
@@ -99,15 +103,15 @@ export default defineCase({
     // before the damage.
     const { client, cluster, expect, evidence } = context;
     const topics = await prepare(context);
-    const whole = await served(context, topics.torn);
-    const padded = await served(context, topics.padded);
+    const whole = await readAllRecords(context, topics.torn);
+    const padded = await readAllRecords(context, topics.padded);
     const node = cluster.nodes[0]!;
     await cluster.restart(node, 'kill', (disk) => damage(disk, topics));
     const disk = cluster.disk(node);
     const lastBase = BigInt((batches - 1) * recordsEach);
     await context.eachExample(cuts.keys(), async (partition) => {
       await untilServed(client, topics.torn, partition);
-      const last = (await segmentsOf(disk, topics.torn, partition)).at(-1)!;
+      const last = (await readSegments(disk, topics.torn, partition)).at(-1)!;
       expect(
         'RCV-002',
         [last.stream.error, last.stream.restIgnoredBytes],
@@ -115,23 +119,23 @@ export default defineCase({
       ).equals([undefined, 0]);
       expect(
         'RCV-002',
-        await served(context, topics.torn, partition),
+        await readAllRecords(context, topics.torn, partition),
         'records of the log with an incomplete batch',
       ).equals(whole.slice(0, -recordsEach));
-      await expectEnd(context, 'RCV-002', topics.torn, lastBase, partition);
+      await expectEndOffset(context, 'RCV-002', topics.torn, lastBase, partition);
       evidence('torn');
     });
     await context.eachExample(flips.entries(), async ([partition, flip]) => {
       await untilServed(client, topics.flipped, partition);
-      const found = await served(context, topics.flipped, partition);
+      const found = await readAllRecords(context, topics.flipped, partition);
       expect('RCV-003', found.length, `records before the damage in batch ${flip.batch}`, 'records').equals(
         flip.batch * recordsEach,
       );
-      await expectEnd(context, 'RCV-003', topics.flipped, BigInt(flip.batch * recordsEach), partition);
+      await expectEndOffset(context, 'RCV-003', topics.flipped, BigInt(flip.batch * recordsEach), partition);
     });
     await context.eachExample(zeros.keys(), async (partition) => {
-      await expectUnchanged(context, 'RCV-006', topics.padded, padded, partition);
-      for (const { stem, stream } of await segmentsOf(disk, topics.padded, partition))
+      await expectLogUnchanged(context, 'RCV-006', topics.padded, padded, partition);
+      for (const { stem, stream } of await readSegments(disk, topics.padded, partition))
         expect('RCV-006', stream.restIgnoredBytes, `invalid bytes in ${stem}.log`).equals(0);
       evidence('padded');
     });

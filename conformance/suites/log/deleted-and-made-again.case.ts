@@ -3,10 +3,10 @@
  * has another id, and is empty.
  */
 import { defineCase } from '../../case.ts';
-import { namesIn } from '../../testkit/files/partition-directory.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { listDirectory } from '../../testkit/files/partition-directory.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd, served } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/deleted-and-made-again',
@@ -19,11 +19,11 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     const first = await client.createTopic(topic, { partitions: 2 });
-    const sent = await fill(client, topic, { batches: 3, recordsEach: 2 });
+    const sent = await fillPartition(client, topic, { batches: 3, recordsEach: 2 });
     for (const bytes of sent) await client.store(topic, 1, bytes);
     const disk = cluster.disk(cluster.nodes[0]!);
     const directories = async (): Promise<string[]> =>
-      (await namesIn(disk, '.')).filter((name) => name.startsWith(`${topic}-`));
+      (await listDirectory(disk, '.')).filter((name) => name.startsWith(`${topic}-`));
     expect('LOG-009', await directories(), 'directories before').equals([`${topic}-0`, `${topic}-1`]);
 
     await client.deleteTopic(topic);
@@ -51,11 +51,11 @@ export default defineCase({
       await untilServed(client, topic, partition);
       expect(
         'LOG-009',
-        await served(context, topic, partition),
+        await readAllRecords(context, topic, partition),
         'records of the new topic',
         'records',
       ).equals([]);
-      await expectEnd(context, 'LOG-009', topic, 0n, partition);
+      await expectEndOffset(context, 'LOG-009', topic, 0n, partition);
     });
     evidence('madeAgain');
   },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { afterRetention, createForRetention, dayMs, produceAged } from '../../testkit/records/retention.ts';
 
 const [soonMs, lateMs] = ['1000', '3600000'];
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const disk = cluster.disk(cluster.nodes[0]!);
     const files = async (name: string): Promise<string[]> =>
-      (await filesOf(disk, topicName(name))).filter((file) => /^0{19}[01]\./.test(file));
+      (await partitionFiles(disk, topicName(name))).filter((file) => /^0{19}[01]\./.test(file));
     for (const [name, delayMs] of [
       ['late', lateMs],
       ['soon', soonMs],

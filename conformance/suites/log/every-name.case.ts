@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 /**
  * Ends of names: dashes and digits where a partition number would stand, dots, underscores, and what looks
@@ -26,18 +26,18 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const names = ends.map((end) => topicName(end));
     names.push(topicName('x'.repeat(longest - topicName('').length)));
-    const before = new Map<string, Awaited<ReturnType<typeof served>>>();
+    const before = new Map<string, Awaited<ReturnType<typeof readAllRecords>>>();
     for (const [at, name] of names.entries()) {
       await client.createTopic(name);
-      await fill(client, name, { batches: 1, recordsEach: at + 1 });
-      before.set(name, await served(context, name));
+      await fillPartition(client, name, { batches: 1, recordsEach: at + 1 });
+      before.set(name, await readAllRecords(context, name));
     }
     const leaders = new Set<number>();
     for (const name of before.keys()) leaders.add(await client.leaderOf(name));
     for (const leader of leaders) await cluster.restart(leader, 'clean');
     await context.eachRequiredExample(before, async ([name, content]) => {
       await untilServed(client, name);
-      await expectUnchanged(context, 'LOG-011', name, content);
+      await expectLogUnchanged(context, 'LOG-011', name, content);
       evidence('names');
     });
     for (const name of names) await client.deleteTopic(name);

@@ -7,7 +7,7 @@ import {
   createInSmallSegments,
   indexedSegmentsOf,
   isTrimmed,
-  textOf,
+  readText,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, records } from '../../testkit/records/batches.ts';
@@ -78,7 +78,7 @@ export default defineCase({
       evidence('segments');
     }
     expect('LOG-001', next, 'end of the last segment, against the end of the log').equals(end);
-    const metadata = await textOf(disk, `${topic}-0/partition.metadata`);
+    const metadata = await readText(disk, `${topic}-0/partition.metadata`);
     expect(
       'LOG-003',
       /^topic_id: *(\S+)$/m.exec(metadata ?? '')?.[1],

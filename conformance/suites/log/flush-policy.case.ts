@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { checkpointRows, recoveryPoints, textOf } from '../../testkit/files/partition-directory.ts';
+import { checkpointRows, readText, recoveryPointFile } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -29,7 +29,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const disk = cluster.disk(cluster.nodes[0]!);
     const pointsOf = async (): Promise<(number | undefined)[]> => {
-      const rows = checkpointRows(await textOf(disk, recoveryPoints), 3) ?? [];
+      const rows = checkpointRows(await readText(disk, recoveryPointFile), 3) ?? [];
       return logs.map(([name]) => {
         const row = rows.find(([topic]) => topic === topicName(name));
         return row === undefined ? undefined : Number(row[2]);

@@ -6,7 +6,7 @@ import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd, served } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset, readAllRecords } from '../../testkit/records/log-contents.ts';
 import { segmentSetting } from '../../testkit/records/segments.ts';
 
 /**
@@ -74,7 +74,7 @@ async function expectRecovered(
 ): Promise<void> {
   const { client, expect } = context;
   await untilServed(client, topic);
-  const found = await served(context, topic);
+  const found = await readAllRecords(context, topic);
   if (isFlushed) expect('RCV-001', found.length, `records after the ${fault}`, 'log').atLeast(acknowledged);
   else
     context.noteGap(
@@ -92,7 +92,7 @@ async function expectRecovered(
     'offsets and values, compared with the first ones that were sent',
     'records',
   ).equals(offsets.map((offset) => [offset, sent[Number(offset)]]));
-  if (!mayHaveGaps) await expectEnd(context, 'RCV-001', topic, BigInt(found.length));
+  if (!mayHaveGaps) await expectEndOffset(context, 'RCV-001', topic, BigInt(found.length));
 }
 
 export default defineCase({

@@ -3,14 +3,14 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   checkpointBytes,
   createInSmallSegments,
-  filesOf,
-  highWatermarks,
-  logStarts,
-  recoveryPoints,
+  highWatermarkFile,
+  logStartFile,
+  partitionFiles,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 const text = (content: string): Uint8Array => new TextEncoder().encode(content);
 
@@ -44,16 +44,16 @@ export default defineCase({
     await createInSmallSegments(context, littered, 2_048);
     await client.createTopic(plain);
     for (const topic of [littered, plain])
-      await fill(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
-    const before = [await served(context, littered), await served(context, plain)] as const;
+      await fillPartition(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
+    const before = [await readAllRecords(context, littered), await readAllRecords(context, plain)] as const;
     await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean', async (disk) => {
-      const [first] = (await filesOf(disk, littered)).filter((name) => name.endsWith('.log'));
+      const [first] = (await partitionFiles(disk, littered)).filter((name) => name.endsWith('.log'));
       for (const [name, bytes] of strays(await disk.read(`${littered}-0/${first}`))) {
         await disk.write(`${littered}-0/${name}`, bytes);
         evidence('strays');
       }
       const wrongOffsets = checkpointBytes([[plain, 0, 5]]);
-      for (const name of [logStarts, highWatermarks, recoveryPoints]) {
+      for (const name of [logStartFile, highWatermarkFile, recoveryPointFile]) {
         await disk.write(`${name}.tmp`, wrongOffsets);
         evidence('halfWritten');
       }
@@ -61,8 +61,8 @@ export default defineCase({
       evidence('halfWritten');
     });
     await untilServed(client, littered);
-    await independently(context, () => expectUnchanged(context, 'RCV-005', littered, before[0]));
-    await expectUnchanged(context, 'CKP-002', plain, before[1]);
+    await independently(context, () => expectLogUnchanged(context, 'RCV-005', littered, before[0]));
+    await expectLogUnchanged(context, 'CKP-002', plain, before[1]);
     context
       .expect('CKP-002', (await client.listOffset(plain, 0, offsetSpec.earliest)).offset, 'log start offset')
       .equals(0n);

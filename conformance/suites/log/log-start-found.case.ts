@@ -3,13 +3,13 @@ import {
   checkpointBytes,
   checkpointRows,
   createInSmallSegments,
-  logStarts,
-  textOf,
+  logStartFile,
+  readText,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset } from '../../testkit/records/log-contents.ts';
 
 /** The log end offset before the restart. */
 const ends = 12n;
@@ -47,17 +47,17 @@ export default defineCase({
       }
     }
     await cluster.restart(cluster.nodes[0]!, how, async (disk) => {
-      const others = (checkpointRows(await textOf(disk, logStarts), 3) ?? []).filter(
+      const others = (checkpointRows(await readText(disk, logStartFile), 3) ?? []).filter(
         ([named]) => named !== topic,
       );
       const own = rows.flatMap(([, start], partition) => (start === -1n ? [] : [[topic, partition, start]]));
-      await disk.write(logStarts, checkpointBytes([...others, ...own]));
+      await disk.write(logStartFile, checkpointBytes([...others, ...own]));
     });
     await context.eachExample(rows.entries(), async ([partition, [what, , start, end]]) => {
       await untilServed(client, topic, partition);
       const found = (await client.listOffset(topic, partition, offsetSpec.earliest)).offset;
       expect('RCV-023', found, `earliest offset with the start ${what}`).equals(start);
-      await expectEnd(context, 'RCV-023', topic, end, partition);
+      await expectEndOffset(context, 'RCV-023', topic, end, partition);
       const left = contents(await client.fetchAll(topic, partition, start)).filter(
         ({ offset }) => offset >= start,
       );

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { cleanShutdown, replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { cleanShutdownFile, readSegments, replaceSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset } from '../../testkit/records/log-contents.ts';
 
 const span = 2n ** 31n;
 /** The base offsets of the batches in the only segment; each batch has two records. */
@@ -31,11 +31,11 @@ export default defineCase({
     );
     await cluster.restart(cluster.nodes[0]!, 'kill', async (disk) => {
       await replaceSegments(disk, topic, concat(...all));
-      const hasMarker = (await disk.list('.')).some(({ name }) => name === cleanShutdown);
+      const hasMarker = (await disk.list('.')).some(({ name }) => name === cleanShutdownFile);
       expect('RCV-024', hasMarker, 'the clean shutdown marker exists after a kill').equals(false);
     });
     await untilServed(client, topic);
-    const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
+    const segments = await readSegments(cluster.disk(cluster.nodes[0]!), topic);
     for (const { base, stream } of segments) {
       const last = stream.batches.at(-1);
       const spanned = last === undefined ? 0n : last.baseOffset + BigInt(last.lastOffsetDelta) - base;
@@ -47,6 +47,6 @@ export default defineCase({
     const wanted = bases.flatMap((base) => [0n, 1n].map((at) => [base + at, `${base}-${at}`]));
     expect('RCV-024', found, 'offsets and values in the log', 'records').equals(wanted);
     evidence('records', found.length);
-    await expectEnd(context, 'RCV-024', topic, 3n * span + 2n);
+    await expectEndOffset(context, 'RCV-024', topic, 3n * span + 2n);
   },
 });

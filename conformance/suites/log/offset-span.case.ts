@@ -4,8 +4,8 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readSegments, replaceSegments } from '../../testkit/files/partition-directory.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
     const far = batch(records(2, now, 'far-'), { baseOffset: last - 2n, partitionLeaderEpoch: 0 });
     await cluster.restart(cluster.nodes[0]!, 'kill', (disk) => replaceSegments(disk, topic, far));
     await untilServed(client, topic);
-    expect('LOG-006', await endOffset(client, topic), 'log end offset').equals(last);
+    expect('LOG-006', await readEndOffset(client, topic), 'log end offset').equals(last);
     const bases: bigint[] = [];
     for (const offset of [last, last + 1n, last + 2n]) {
       const { errorCode, baseOffset } = await client.produce(
@@ -42,7 +42,7 @@ export default defineCase({
         NONE,
         offset,
       ]);
-      const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
+      const segments = await readSegments(cluster.disk(cluster.nodes[0]!), topic);
       bases.push(segments.at(-1)!.base);
     }
     expect('LOG-006', bases, 'base offset of the active segment after each append').equals([

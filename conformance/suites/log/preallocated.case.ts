@@ -4,11 +4,11 @@
  * kill.
  */
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { expectEnd, served } from '../../testkit/records/log-contents.ts';
+import { expectEndOffset, readAllRecords } from '../../testkit/records/log-contents.ts';
 
 const segmentBytes = 1_048_576;
 
@@ -44,19 +44,19 @@ export default defineCase({
     ]);
 
     await client.store(topic, 0, batch(records(3, await wallClock(client))));
-    const before = await served(context, topic);
+    const before = await readAllRecords(context, topic);
     await cluster.restart(cluster.nodes[0]!, 'kill');
     await untilServed(client, topic);
-    expect('LOG-014', await served(context, topic), 'records after a kill', 'log').equals(before);
-    await expectEnd(context, 'LOG-014', topic, BigInt(before.length));
+    expect('LOG-014', await readAllRecords(context, topic), 'records after a kill', 'log').equals(before);
+    await expectEndOffset(context, 'LOG-014', topic, BigInt(before.length));
     await cluster.restart(cluster.nodes[0]!, 'clean', async (stopped) => {
-      const segments = await segmentsOf(stopped, topic);
+      const segments = await readSegments(stopped, topic);
       const rests = segments.map(({ stream }) => [stream.error, stream.restIgnoredBytes]);
       expect('LOG-014', rests, 'invalid bytes in the files of a stopped broker').equals([
         [undefined, 0],
         [undefined, 0],
       ]);
     });
-    await expectEnd(context, 'LOG-014', topic, BigInt(before.length + 1));
+    await expectEndOffset(context, 'LOG-014', topic, BigInt(before.length + 1));
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecsFor, records } from '../../testkit/records/batches.ts';
-import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { expectLogUnchanged, readAllRecords } from '../../testkit/records/log-contents.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 
 const partitions = [0, 1] as const;
@@ -30,14 +30,14 @@ export default defineCase({
       await client.store(topic, 0, batch(content, { codec }));
       if (i < 3) await client.store(topic, 1, batch(content, { codec: 'none' }));
     }
-    const before = [await served(context, topic, 0), await served(context, topic, 1)];
+    const before = [await readAllRecords(context, topic, 0), await readAllRecords(context, topic, 1)];
     evidence('records', before.flat().length);
 
     const leaders = new Set<number>();
     for (const partition of partitions) leaders.add(await client.leaderOf(topic, partition));
     for (const leader of leaders) await cluster.restart(leader, 'clean');
     await context.eachRequiredExample(partitions, async (partition) => {
-      await expectUnchanged(context, 'LOG-012', topic, before[partition]!, partition);
+      await expectLogUnchanged(context, 'LOG-012', topic, before[partition]!, partition);
     });
   },
 });

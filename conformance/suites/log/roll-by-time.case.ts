@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps } from '../../testkit/records/list-offsets.ts';
 
 const hourMs = 3_600_000n;
 
@@ -31,7 +31,7 @@ export default defineCase({
     const first = (await wallClock(client)) - 6n * hourMs;
     const bases = [0n];
     for (const [at, [afterMs, rolls]] of steps.entries()) {
-      await client.store(topic, 0, timed([first + afterMs]));
+      await client.store(topic, 0, batchWithTimestamps([first + afterMs]));
       if (rolls) bases.push(BigInt(at));
       expect(
         'LOG-005',

@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps } from '../../testkit/records/list-offsets.ts';
 
 const segmentMs = 1_500;
 
@@ -12,15 +12,15 @@ async function expectRollByClock(context: CaseContext): Promise<void> {
   const began = await client.now();
   for (const topic of [zero, none])
     await client.createTopic(topic, { configs: { 'segment.ms': String(segmentMs), 'retention.ms': '-1' } });
-  await client.store(zero, 0, timed([0n]));
-  for (let at = 0; at < 2; at++) await client.store(none, 0, timed([-1n]));
+  await client.store(zero, 0, batchWithTimestamps([0n]));
+  for (let at = 0; at < 2; at++) await client.store(none, 0, batchWithTimestamps([-1n]));
   const isInTime = (await client.now()).monotonicMs - began.monotonicMs < segmentMs;
   if (isInTime)
     expect('LOG-020', await baseOffsetsOf(context, none), 'base offsets before segment.ms').equals([0n]);
 
   await client.sleep(segmentMs + 100);
-  await client.store(zero, 0, timed([0n]));
-  await client.store(none, 0, timed([-1n]));
+  await client.store(zero, 0, batchWithTimestamps([0n]));
+  await client.store(none, 0, batchWithTimestamps([-1n]));
   expect('LOG-020', (await baseOffsetsOf(context, none)).at(-1), 'base offset after segment.ms').equals(2n);
   expect(
     'LOG-018',
@@ -34,7 +34,7 @@ async function expectNoRollByLag(context: CaseContext): Promise<void> {
   const { client, expect, topicName } = context;
   const [topic, now] = [topicName('lag'), await wallClock(client)];
   await client.createTopic(topic, { configs: { 'segment.ms': '60000', 'max.compaction.lag.ms': '1' } });
-  for (const ageMs of [100_000n, 50_000n]) await client.store(topic, 0, timed([now - ageMs]));
+  for (const ageMs of [100_000n, 50_000n]) await client.store(topic, 0, batchWithTimestamps([now - ageMs]));
   expect(
     'LOG-018',
     await baseOffsetsOf(context, topic),

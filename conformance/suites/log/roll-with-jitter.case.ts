@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps } from '../../testkit/records/list-offsets.ts';
 
 const [segmentMs, jitterMs] = [3_600_000n, 600_000n];
 const partitions = 8;
@@ -24,7 +24,7 @@ export default defineCase({
 
     for (let partition = 0; partition < partitions; partition++) {
       for (const afterMs of [0n, segmentMs - jitterMs, segmentMs + 1n]) {
-        await client.store(topic, partition, timed([first + afterMs]));
+        await client.store(topic, partition, batchWithTimestamps([first + afterMs]));
       }
       const bases = await baseOffsetsOf(context, topic, partition);
       expect(
@@ -37,7 +37,7 @@ export default defineCase({
 
     let rolled = 0;
     for (let partition = 0; partition < partitions; partition++) {
-      await client.store(topic, partition, timed([first + 2n * segmentMs]));
+      await client.store(topic, partition, batchWithTimestamps([first + 2n * segmentMs]));
       rolled += (await baseOffsetsOf(context, topic, partition)).length - 2;
     }
     expect('LOG-016', rolled, 'partitions that roll 1 ms before segment.ms').atLeast(1);

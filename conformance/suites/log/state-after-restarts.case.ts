@@ -4,27 +4,27 @@
  * producers, transactions and leader epochs must match the batches that are left.
  */
 import { type CaseContext, defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
 import {
-  basesOf,
   expectExactIndexes,
+  expectedBaseOffsets,
   expectShortLists,
-  snapshotsOf,
+  snapshotOffsets,
 } from '../../testkit/files/exact-files.ts';
-import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { expectInspected, inspectedRequirements } from '../../testkit/files/inspected.ts';
 import {
   checkpointBytes,
   createInSmallSegments,
   indexEntries,
   indexedSegmentsOf,
-  recoveryPoints,
+  recoveryPointFile,
   timeEntries,
 } from '../../testkit/files/partition-directory.ts';
 import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
-import { expectLeader, expectReplica } from '../../testkit/records/derived-state.ts';
+import { expectLeaderState, expectReplicaState } from '../../testkit/records/derived-state.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { endOf, type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
+import { endOffsetAfter, type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
 import { type Crash, crashes, damageBelowRecoveryPoint, misplaceMarker } from './crashes.ts';
 
 const segmentBytes = 14 * markerBytes;
@@ -56,9 +56,11 @@ async function expectAsWritten(context: CaseContext, { topic, log }: Written): P
   const bases = segments.map(({ base }) => base);
   context
     .expect('LOG-018', bases, 'base offsets of the segments')
-    .equals(basesOf(log, segmentBytes))
+    .equals(expectedBaseOffsets(log, segmentBytes))
     .orStop();
-  context.expect('RCV-035', await snapshotsOf(context, topic), 'offsets of snapshots').equals(bases.slice(1));
+  context
+    .expect('RCV-035', await snapshotOffsets(context, topic), 'offsets of snapshots')
+    .equals(bases.slice(1));
   for (const segment of segments.slice(0, -1)) {
     expectExactIndexes(context, segment, firstIntervalBytes);
     await expectShortLists(context, topic, segment);
@@ -71,7 +73,7 @@ async function expectAsWritten(context: CaseContext, { topic, log }: Written): P
 async function continueAfterCleanStop(context: CaseContext, all: readonly Written[]): Promise<void> {
   const { client, cluster, expect } = context;
   const change = [[interval, SET, String(secondIntervalBytes)] as const];
-  await errorsOf(
+  await changeConfigs(
     client,
     all.map(({ topic }) => [TOPIC, topic, change]),
   );
@@ -80,20 +82,26 @@ async function continueAfterCleanStop(context: CaseContext, all: readonly Writte
   const { topic, log } = all[0]!;
   await cluster.stop(cluster.nodes[0]!, 'clean');
   const before = await segmentsIn(context, topic);
-  expect('RCV-035', (await snapshotsOf(context, topic)).at(-1), 'newest snapshot after a clean stop').equals(
-    endOf(log),
-  );
+  expect(
+    'RCV-035',
+    (await snapshotOffsets(context, topic)).at(-1),
+    'newest snapshot after a clean stop',
+  ).equals(endOffsetAfter(log));
   const other = all[1]!;
   await misplaceMarker(await PartitionFiles.open(cluster.disk(cluster.nodes[0]!), other.topic));
   await cluster.start(cluster.nodes[0]!);
 
   for (const written of all) await untilServed(client, written.topic);
-  const snapshots = await snapshotsOf(context, topic);
+  const snapshots = await snapshotOffsets(context, topic);
   const without = before.map(({ base }) => base).filter((base) => base > 0n && !snapshots.includes(base));
   expect('RCV-036', without, 'base offsets without a snapshot after the start').equals([]).orStop();
   const connection = await client.connect();
-  await expectLeader(context, 'RCV-034', { topic, log, what: 'after a clean stop', connection });
-  await expectReplica(context, 'MARK-020', { ...other, what: 'with a wrong transaction index', connection });
+  await expectLeaderState(context, 'RCV-034', { topic, log, what: 'after a clean stop', connection });
+  await expectReplicaState(context, 'MARK-020', {
+    ...other,
+    what: 'with a wrong transaction index',
+    connection,
+  });
   for (const written of all) written.log = await writeScript(context, written.topic, scripts[1], written.log);
   const after = await segmentsIn(context, topic);
   for (const [at, { stem, index, timeindex }] of before.entries()) {
@@ -115,7 +123,7 @@ async function crashAll({ cluster }: CaseContext, all: readonly Written[]): Prom
       rows.push([written.topic, 0, written.crash.recoveryPoint(files, written.log)]);
       written.log = await written.crash.damage(files, written.log);
     }
-    await disk.write(recoveryPoints, checkpointBytes(rows));
+    await disk.write(recoveryPointFile, checkpointBytes(rows));
   });
 }
 
@@ -123,11 +131,16 @@ async function expectRecovered(context: CaseContext, { topic, log, crash }: Writ
   const { client, expect } = context;
   await untilServed(client, topic);
   const id = crash === damageBelowRecoveryPoint ? 'RCV-033' : 'RCV-034';
-  await expectLeader(context, id, { topic, log, what: `of ${topic}`, connection: await client.connect() });
+  await expectLeaderState(context, id, {
+    topic,
+    log,
+    what: `of ${topic}`,
+    connection: await client.connect(),
+  });
   const segments = await segmentsIn(context, topic);
   const bases = segments.map(({ base }) => base);
-  const strays = (await snapshotsOf(context, topic)).filter(
-    (offset) => offset > endOf(log) || (offset < bases.at(-1)! && !bases.includes(offset)),
+  const strays = (await snapshotOffsets(context, topic)).filter(
+    (offset) => offset > endOffsetAfter(log) || (offset < bases.at(-1)! && !bases.includes(offset)),
   );
   expect('RCV-035', strays, `snapshots of ${topic} that belong to no segment`).equals([]);
   if (crash !== crashes['only-logs']) return;
@@ -146,7 +159,7 @@ export default defineCase({
     'IDX-007',
     'MARK-020',
     'MARK-030',
-    ...inspected,
+    ...inspectedRequirements,
   ],
   since: '3.9',
   needs: ['dataDir', 'restart'],

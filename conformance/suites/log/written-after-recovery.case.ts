@@ -1,11 +1,11 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { powerLosses } from '../../driver/subject/operations.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { served } from '../../testkit/records/log-contents.ts';
+import { readAllRecords } from '../../testkit/records/log-contents.ts';
 
 /** A power loss takes whole blocks of 4 KiB, so these batches fill more than two. */
 const tail = { batches: 3, recordsEach: 1, valueBytes: 3_000 };
@@ -22,17 +22,17 @@ async function writeAfter(
   const { client, cluster, expect, topicName } = context;
   const topic = topicName(name);
   await client.createTopic(topic);
-  await fill(client, topic, tail);
+  await fillPartition(client, topic, tail);
   const leader = await client.leaderOf(topic);
   await crash(leader, topic);
   await untilServed(client, topic);
-  if ((await served(context, topic)).length === tail.batches)
+  if ((await readAllRecords(context, topic)).length === tail.batches)
     context.noteGap('not-occurred', `a recovery after the fault "${name}", which has damaged no record`, []);
   const content = records(1, await wallClock(client), 'after-recovery-');
   const { baseOffset: offset } = await client.store(topic, 0, batch(content));
   await cluster.restart(leader, 'clean');
   await untilServed(client, topic);
-  const log = new Map((await served(context, topic)).map((each) => [each.offset, each.value]));
+  const log = new Map((await readAllRecords(context, topic)).map((each) => [each.offset, each.value]));
   expect(
     'RCV-037',
     log,
@@ -64,7 +64,7 @@ export default defineCase({
     run: async (context) =>
       await writeAfter(context, 'torn', async (leader, topic) => {
         await context.cluster.restart(leader, 'kill', async (disk) => {
-          const last = (await segmentsOf(disk, topic, 0)).at(-1)!;
+          const last = (await readSegments(disk, topic, 0)).at(-1)!;
           await disk.truncate(`${last.stem}.log`, last.sizeBytes - 5);
         });
       }),

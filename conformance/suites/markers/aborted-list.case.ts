@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -91,7 +91,7 @@ export default defineCase({
       version,
     );
     const connection = await client.connect(await client.leaderOf(topic));
-    await context.eachExample(sequence(0n, end, 3n), async (from) => {
+    await context.eachExample(numberRange(0n, end, 3n), async (from) => {
       const read = await readCommitted(context, topic, from, {
         version,
         connection,

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { endsOf, offsetsRead, readCommitted } from '../../testkit/producers/markers.ts';
+import { offsetsRead, readCommitted, readEndOffsets } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -26,7 +26,7 @@ export default defineCase({
     const plain = await storePlain(context, topic, 1);
     for (const start of starts) {
       if ((await deleteRecords(client, topic, start)).errorCode === 0) evidence('deleted');
-      const ends = await endsOf(context, topic);
+      const ends = await readEndOffsets(context, topic);
       expect(
         'MARK-003.2',
         [ends.lastStableOffset, ends.latestCommitted, ends.highWatermark],

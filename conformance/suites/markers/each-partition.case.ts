@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { markersApi, Txn, verificationOff, writeMarkers } from '../../testkit/producers/markers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/each-partition',
@@ -60,9 +60,9 @@ export default defineCase({
     });
     for (const code of Object.values(codes)) evidence(code === 0 ? 'written' : 'unknown');
     const ends = [
-      await endOffset(client, topic),
-      await endOffset(client, topic, 1),
-      await endOffset(client, other),
+      await readEndOffset(client, topic),
+      await readEndOffset(client, topic, 1),
+      await readEndOffset(client, other),
     ];
     expect('MARK-014', ends, 'log end offsets').equals([4n, 2n, 1n]);
 
@@ -84,7 +84,7 @@ export default defineCase({
     ).equals({});
 
     // A marker with a negative producer id or epoch gets UNKNOWN_SERVER_ERROR (-1), and is not appended.
-    const before = await endOffset(client, topic);
+    const before = await readEndOffset(client, topic);
     await context.eachExample([{ producerId: -1n }, { producerEpoch: -1 }], async (wrong) => {
       const answered = await invalidRequest(
         'MARK-015',
@@ -98,7 +98,7 @@ export default defineCase({
         'error',
       ).equals([-1]);
     });
-    expect('MARK-015', await endOffset(client, topic), 'log end offset after them').equals(before);
+    expect('MARK-015', await readEndOffset(client, topic), 'log end offset after them').equals(before);
     await client.expectAlive();
   },
 });

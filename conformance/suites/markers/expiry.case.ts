@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { endsOf } from '../../testkit/producers/markers.ts';
+import { readEndOffsets } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -45,7 +45,9 @@ export default defineCase({
         'a batch after a gap, from the producer with an open transaction',
       ).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
     });
-    expect('MARK-025', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(first);
+    expect('MARK-025', (await readEndOffsets(context, topic)).lastStableOffset, 'last stable offset').equals(
+      first,
+    );
     const next = await open.send(1);
     expect('MARK-025', next.errorCode, 'its next sequence').isError('NONE');
     const ended = await endsOnceStable(context, topic, (await open.end(true)).baseOffset + 1n);

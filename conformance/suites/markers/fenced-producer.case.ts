@@ -2,7 +2,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 /** Prepares a producer whose transaction its successor has aborted, and batches that both must not write. */
 async function fencedProducer(context: CaseContext) {
@@ -35,7 +35,11 @@ async function fencedProducer(context: CaseContext) {
       return (await next.send(2)).errorCode;
     },
   };
-  return { next, refusals: [...batchesOfOldEpoch, gap], read: async () => await endOffset(client, topic) };
+  return {
+    next,
+    refusals: [...batchesOfOldEpoch, gap],
+    read: async () => await readEndOffset(client, topic),
+  };
 }
 
 export default defineCase({

@@ -1,7 +1,13 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { type Ended, endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import {
+  type Ended,
+  markersApi,
+  readEndOffsets,
+  Txn,
+  verificationOff,
+} from '../../testkit/producers/markers.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/fencing',
@@ -24,11 +30,13 @@ export default defineCase({
     await txn.send(0);
     await marker('MARK-009', 'the first coordinator', { coordinatorEpoch: 5 }, 0);
     await txn.send(1);
-    const open = await endsOf(context, topic);
+    const open = await readEndOffsets(context, topic);
     await marker('MARK-009', 'an older coordinator', { coordinatorEpoch: 4 }, 52);
-    expect('MARK-009', await endsOf(context, topic), 'high watermark and last stable offset after it').equals(
-      open,
-    );
+    expect(
+      'MARK-009',
+      await readEndOffsets(context, topic),
+      'high watermark and last stable offset after it',
+    ).equals(open);
     await marker('MARK-009', 'the same coordinator', { coordinatorEpoch: 5 }, 0);
     await marker('MARK-009', 'an older coordinator, with nothing open', { coordinatorEpoch: 4 }, 52);
 
@@ -38,7 +46,7 @@ export default defineCase({
     await marker('MARK-010', 'the first producer epoch', { coordinatorEpoch: 7, epoch: txn.epoch() }, 47);
     await marker('MARK-015', 'old in both ways', { coordinatorEpoch: 1, epoch: txn.epoch(2) }, 47);
 
-    const end = await endOffset(client, topic);
+    const end = await readEndOffset(client, topic);
     await independently(context, async () => {
       const old = await txn.send(3);
       expect('MARK-011', old.errorCode, 'a batch of the old epoch').isError('INVALID_PRODUCER_EPOCH');
@@ -49,7 +57,7 @@ export default defineCase({
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
       );
     });
-    expect('MARK-011', await endOffset(client, topic), 'log end offset after both').equals(end);
+    expect('MARK-011', await readEndOffset(client, topic), 'log end offset after both').equals(end);
     const begun = await txn.send(0, { epoch: txn.epoch(3) });
     expect('MARK-011', begun.errorCode, 'the first batch of the new epoch').isError('NONE');
     await marker(
@@ -78,10 +86,10 @@ function markersOf(context: CaseContext, topic: string, txn: Txn) {
     code: number,
   ): Promise<void> => {
     const send = async (): Promise<void> => {
-      const before = await endOffset(client, topic);
+      const before = await readEndOffset(client, topic);
       const answered = await txn.end(true, { ...fields, version: Number(axis.version) });
       expect(id, answered, `error code for ${what}`, 'error').equals(code);
-      const grown = (await endOffset(client, topic)) - before;
+      const grown = (await readEndOffset(client, topic)) - before;
       expect(id, grown, `growth of the log after ${what}`, 'records').equals(code === 0 ? 1n : 0n);
       evidence(answered === 0 ? 'accepted' : 'fenced');
     };

@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
 
 const hex = (bytes: Uint8Array | null | undefined): string => Buffer.from(bytes ?? []).toString('hex');
@@ -43,11 +43,11 @@ export default defineCase({
     await client.createTopic(topic, { configs: { 'compression.type': String(axis.compression) } });
     const txn = await TxnWriter.open(context, topic, 'producer');
     await txn.add(3);
-    const before = await endOffset(client, topic);
+    const before = await readEndOffset(client, topic);
     const committed = axis.committed === true;
     await txn.askToEnd(committed);
     const after = await client.eventually(
-      async () => await endOffset(client, topic),
+      async () => await readEndOffset(client, topic),
       (end) => end > before,
     );
     expect('MARK-001.1', after, 'log end offset after the marker')

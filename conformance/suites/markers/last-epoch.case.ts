@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { markersApi, readEndOffsets, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 const lastEpoch = 32_767;
 
@@ -22,14 +22,14 @@ export default defineCase({
     const txn = await Txn.init(context, topic);
     for (const sequence of [0, 1]) {
       const { baseOffset } = await txn.send(sequence, { epoch: lastEpoch });
-      const open = await endsOf(context, topic);
+      const open = await readEndOffsets(context, topic);
       expect('MARK-027', open.lastStableOffset, 'last stable offset of the open transaction').equals(
         baseOffset,
       );
       const marker = { version: 2, transactionVersion: 2, epoch: lastEpoch };
       const code = await txn.end(Boolean(axis.committed), marker);
       expect('MARK-027', code, 'error code of the marker').isError('NONE');
-      const ended = await endsOf(context, topic);
+      const ended = await readEndOffsets(context, topic);
       expect('MARK-027', ended.lastStableOffset, 'last stable offset after the marker').equals(ended.latest);
       if (code === 0) evidence('ended');
     }

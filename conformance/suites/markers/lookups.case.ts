@@ -3,7 +3,7 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'markers/lookups',
@@ -21,7 +21,7 @@ export default defineCase({
     const version = Number(axis.version);
     await client.createTopic(topic);
     const now = (await wallClock(client)) - 60_000n;
-    await client.store(topic, 0, timed([now, now + 10n]));
+    await client.store(topic, 0, batchWithTimestamps([now, now + 10n]));
     const txn = await TxnWriter.open(context, topic, 'producer');
     const first = await txn.add(2);
     const ask = async (

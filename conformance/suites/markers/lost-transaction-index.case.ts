@@ -1,13 +1,19 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
-import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { createInSmallSegments, partitionFiles } from '../../testkit/files/partition-directory.ts';
+import {
+  markersApi,
+  readCommitted,
+  readEndOffsets,
+  Txn,
+  verificationOff,
+} from '../../testkit/producers/markers.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { abortedIn, views } from './views.ts';
+import { abortedIn, expectedViews } from './views.ts';
 
 /** Removes the transaction indexes, or writes wrong entries to them. */
 async function damage({ axis, evidence }: CaseContext, disk: NodeDisk, topic: string): Promise<void> {
-  const files = (await filesOf(disk, topic)).filter((name) => name.endsWith('.txnindex'));
+  const files = (await partitionFiles(disk, topic)).filter((name) => name.endsWith('.txnindex'));
   for (const name of files) {
     const path = `${topic}-0/${name}`;
     if (axis.how === 'indexes lost') await disk.remove(path);
@@ -56,8 +62,8 @@ export default defineCase({
     const first = await open.add(2);
     await a.add(1);
     await a.end(false);
-    const before = await endsOf(context, topic);
-    const seen = await views(context, topic, before.lastStableOffset);
+    const before = await readEndOffsets(context, topic);
+    const seen = await expectedViews(context, topic, before.lastStableOffset);
     evidence('aborted', abortedIn(seen));
     expect
       .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
@@ -68,10 +74,10 @@ export default defineCase({
     await untilServed(client, topic);
     expect(
       'MARK-019.1',
-      await endsOf(context, topic),
+      await readEndOffsets(context, topic),
       'high watermark and last stable offset after it',
     ).equals(before);
-    const after = await views(context, topic, before.lastStableOffset);
+    const after = await expectedViews(context, topic, before.lastStableOffset);
     expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
     evidence('reads', after.length);
 
@@ -81,7 +87,7 @@ export default defineCase({
     expect('MARK-019.1', await open.end(false, { coordinatorEpoch: 5 }), 'the marker that ends it').isError(
       'NONE',
     );
-    const ended = await endsOf(context, topic);
+    const ended = await readEndOffsets(context, topic);
     expect('MARK-019', ended.lastStableOffset, 'last stable offset after it').equals(ended.highWatermark);
     const { aborted } = await readCommitted(context, topic, first);
     expect(

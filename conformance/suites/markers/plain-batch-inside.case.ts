@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/plain-batch-inside',
@@ -19,7 +19,7 @@ export default defineCase({
     const txn = await TxnWriter.open(context, topic, 'producer');
     const other = await TxnWriter.open(context, topic, 'other');
     await txn.add(2);
-    const end = await endOffset(client, topic);
+    const end = await readEndOffset(client, topic);
     await context.eachExample([{}, { epoch: txn.epoch + 1 }], async (options) => {
       const sequence = options.epoch === undefined ? 2 : 0;
       const { errorCode } = await invalidRequest(
@@ -29,7 +29,7 @@ export default defineCase({
       );
       expect('IDM-013', errorCode, 'error code of a plain batch inside').isError('INVALID_TXN_STATE');
     });
-    const endAfterThem = await endOffset(client, topic);
+    const endAfterThem = await readEndOffset(client, topic);
     expect('IDM-013', endAfterThem, 'log end offset after them').equals(end);
     const plain = await other.send(0, { transactional: false });
     expect('IDM-013', [plain.errorCode, plain.baseOffset], 'a plain batch of another producer', [

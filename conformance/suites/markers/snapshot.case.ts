@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readSnapshot } from '../../inspect/check-snapshots.ts';
-import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
@@ -37,7 +37,7 @@ export default defineCase({
     const node = cluster.nodes[0]!;
     await cluster.stop(node, 'clean');
     const disk = cluster.disk(node);
-    const newest = (await filesOf(disk, topic)).filter((name) => name.endsWith('.snapshot')).at(-1);
+    const newest = (await partitionFiles(disk, topic)).filter((name) => name.endsWith('.snapshot')).at(-1);
     expect('MARK-017', newest, 'the newest snapshot').equals('00000000000000000010.snapshot').orStop();
     const { entries, flaw } = readSnapshot(await disk.read(`${topic}-0/${newest}`));
     expect('MARK-017', flaw, 'defect in the snapshot').isAbsent();

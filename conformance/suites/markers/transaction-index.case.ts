@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
-import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { createInSmallSegments, partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 /** Base offset and entries of each .txnindex that is not empty. */
 async function indexes(
   disk: NodeDisk,
   topic: string,
 ): Promise<{ base: bigint; end: bigint; entries: AbortedEntry[] }[]> {
-  const names = await filesOf(disk, topic);
+  const names = await partitionFiles(disk, topic);
   const bases = names.filter((name) => name.endsWith('.log')).map((name) => BigInt(name.slice(0, 20)));
   const found = [];
   for (const [at, base] of bases.entries()) {
@@ -53,7 +53,7 @@ export default defineCase({
      * stays open.
      */
     const abort = async (txn: Txn, firstOffset: bigint, stable?: bigint): Promise<void> => {
-      const lastOffset = await endOffset(client, topic);
+      const lastOffset = await readEndOffset(client, topic);
       expect('MARK-016', await txn.end(false), 'error code of a marker').isError('NONE');
       const lastStableOffset = stable ?? lastOffset + 1n;
       expectedEntries.push({ version: 0, producerId: txn.id, firstOffset, lastOffset, lastStableOffset });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { markersApi, readEndOffsets, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
   id: 'markers/transaction-version-two',
@@ -30,21 +30,23 @@ export default defineCase({
       evidence(code === 0 ? 'accepted' : 'late');
     };
     await txn.send(0);
-    const open = await endsOf(context, topic);
+    const open = await readEndOffsets(context, topic);
     await independently(context, () => end('a marker of the epoch of the open transaction', {}, 47));
-    expect('MARK-013', await endsOf(context, topic), 'high watermark and last stable offset after it').equals(
-      open,
-    );
+    expect(
+      'MARK-013',
+      await readEndOffsets(context, topic),
+      'high watermark and last stable offset after it',
+    ).equals(open);
     await end('a marker one epoch above', { epoch: txn.epoch(1) }, 0);
     await end('the same marker again', { epoch: txn.epoch(1) }, 0);
-    const ended = await endsOf(context, topic);
+    const ended = await readEndOffsets(context, topic);
     expect('MARK-013', ended.lastStableOffset, 'last stable offset').equals(ended.highWatermark);
 
     const { baseOffset } = await txn.send(0, { epoch: txn.epoch(1) });
     await independently(context, () =>
       end('the same marker once more, with the next transaction open', { epoch: txn.epoch(1) }, 47),
     );
-    expect('MARK-013', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(
+    expect('MARK-013', (await readEndOffsets(context, topic)).lastStableOffset, 'last stable offset').equals(
       baseOffset,
     );
     await end('a marker of version 1 of the same epoch', { epoch: txn.epoch(1), transactionVersion: 1 }, 0);

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { lastUnadded, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import {
+  lastVersionWithAddPartitions,
+  markersApi,
+  Txn,
+  verificationOff,
+} from '../../testkit/producers/markers.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/verification-off',
@@ -9,7 +14,7 @@ export default defineCase({
   since: '3.6',
   apis: markersApi,
   config: verificationOff,
-  axes: { version: { api: 'Produce', from: 3, to: lastUnadded } },
+  axes: { version: { api: 'Produce', from: 3, to: lastVersionWithAddPartitions } },
   minEvidence: { appended: 2 },
 
   async run(context) {
@@ -18,7 +23,7 @@ export default defineCase({
     await client.createTopic(topic);
     const txn = await Txn.init(context, topic);
     for (const sequence of [0, 1]) {
-      const before = await endOffset(client, topic);
+      const before = await readEndOffset(client, topic);
       const { errorCode, baseOffset } = await txn.send(sequence, { version: Number(axis.version) });
       expect('MARK-024', errorCode, `error code of a transactional batch with sequence ${sequence}`).isError(
         'NONE',

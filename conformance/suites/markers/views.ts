@@ -33,7 +33,7 @@ export const withinRange = (seen: readonly View[]): View[] =>
  * One line for each offset below `end`: the offsets that a Fetch from there returns, and the aborted
  * transactions that it lists.
  */
-export const views = async (context: CaseContext, topic: string, end: bigint): Promise<string[]> =>
+export const expectedViews = async (context: CaseContext, topic: string, end: bigint): Promise<string[]> =>
   linesOf(await readViews(context, topic, end));
 
 /** The number of different aborted transactions in these lines. */

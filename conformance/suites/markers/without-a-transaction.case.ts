@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import {
+  markersApi,
+  readCommitted,
+  readEndOffsets,
+  Txn,
+  verificationOff,
+} from '../../testkit/producers/markers.ts';
 
 export default defineCase({
   id: 'markers/without-a-transaction',
@@ -36,7 +42,7 @@ export default defineCase({
     await mark(ended, 'a producer whose transaction was committed');
     await mark(plain, 'a producer without transactions');
     await mark(unknown, 'a producer that was never seen');
-    const settled = await endsOf(context, topic);
+    const settled = await readEndOffsets(context, topic);
     expect('MARK-012', settled.lastStableOffset, 'last stable offset').equals(settled.highWatermark);
     expect(
       'MARK-012',
@@ -47,7 +53,7 @@ export default defineCase({
 
     const first = await open.add(1);
     await mark(ended, 'another producer beside an open transaction');
-    const held = await endsOf(context, topic);
+    const held = await readEndOffsets(context, topic);
     expect('MARK-012', held.lastStableOffset, 'last stable offset while a transaction is open').equals(first);
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     await client.createTopic(topic);
     const txn = await Txn.init(context, topic);
     await txn.add(3);
-    const before = await endOffset(client, topic);
+    const before = await readEndOffset(client, topic);
     const committed = axis.committed === true;
     const code = await txn.end(committed, { coordinatorEpoch: 0x01020304, version: Number(axis.version) });
     expect('MARK-029', code, 'error code of the marker').isError('NONE').orStop();

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { eventualBrokers, eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { eventualBrokers, eventualPartition, sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'membership/after-unregistration',
@@ -24,7 +24,7 @@ export default defineCase({
     // Neither sends further heartbeats, so their sessions expire in this order.
     const removed = await FakeBroker.join(context);
     const leader = await FakeBroker.join(context);
-    const { leaderEpoch } = await createOn(context, topic, [leader.id, removed.id, node], undefined, {
+    const { leaderEpoch } = await createOnBrokers(context, topic, [leader.id, removed.id, node], undefined, {
       'min.insync.replicas': '1',
     });
     const topicId = await client.topicId(topic);
@@ -46,7 +46,7 @@ export default defineCase({
 
     const listed = await eventualBrokers(client, (ids) => !ids.includes(leader.id));
     expect('REG-045', listed, 'brokers in Metadata after the sessions have expired', 'cluster-state')
-      .equals(sorted(cluster.nodes))
+      .equals(sortedIds(cluster.nodes))
       .orStop();
     await errorOfElection(client, topic, 'unclean');
     const elected = await eventualPartition(client, topic, (state) => state.leader === node);
@@ -55,6 +55,6 @@ export default defineCase({
       .orStop();
 
     await cluster.restart(cluster.controllers[0]!, 'kill');
-    await createOn(context, topicName('later'), [node], [node], {}, 'REG-045');
+    await createOnBrokers(context, topicName('later'), [node], [node], {}, 'REG-045');
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { partitionState, readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 /** The time for the metadata to reach another broker. It is shorter than usual sessions. */
 const propagationMs = 2_000;
@@ -18,7 +18,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, config, expect, evidence } = context;
     const [stopping, ...others] = cluster.nodes as [number, number, number];
-    const { topic, producer, before } = await replicatedTopic(context, { count: 2, minInSync: 2 });
+    const { topic, producer, before } = await createReplicatedTopic(context, { count: 2, minInSync: 2 });
 
     await cluster.stop(stopping, 'clean');
     const isSessionLong = 'broker.session.timeout.ms' in config;
@@ -32,7 +32,7 @@ export default defineCase({
       before.leaderEpoch + 1,
     );
     const { baseOffset } = await producer.write(1, 'b');
-    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
     expect('REG-006', read, 'records at the new leader', 'log').equals(producer.acknowledged);
     evidence('stopped');
   },

@@ -1,7 +1,7 @@
 import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { ControllerRegistrationRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { ControllerConnection, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 const feature = 'metadata.version';
@@ -34,7 +34,7 @@ export default defineCase({
     // registration. The active one accepts it, and then refuses UpdateFeatures unless the fake controller
     // supports the level.
     const { client, cluster, expect, evidence } = context;
-    const { leader } = await untilLed(context);
+    const { leader } = await untilQuorumLeader(context);
     const initialError = await client.eventually(
       async () => await errorOfUpdate(context),
       (errorCode) => errorCode === NONE,

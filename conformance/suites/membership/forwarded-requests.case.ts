@@ -1,6 +1,6 @@
 import type { CreateTopicsResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { grown } from '../../testkit/admin/create-partitions.ts';
+import { untilPartitionCount } from '../../testkit/admin/create-partitions.ts';
 import type { MetadataTopic } from '../../testkit/cluster/metadata.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { RequestOf } from '../../wire/messages.ts';
@@ -48,7 +48,7 @@ export default defineCase({
     };
 
     await expectForwarded('NONE');
-    const described = await grown(client, topic, 2);
+    const described = await untilPartitionCount(client, topic, 2);
     expect(
       'REG-014',
       (described as MetadataTopic | undefined)?.partitions.length,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
@@ -21,7 +21,7 @@ export default defineCase({
     const old = await broker.fetchMetadata({ offset: 0n, leaderEpoch: 0 });
     expect('REG-010', old.errorCode, 'error code for an old leader epoch').isError('FENCED_LEADER_EPOCH');
     const { leaderId, leaderEpoch } = old.partition.currentLeader ?? {};
-    expect('REG-010', leaderId, 'leader in the response').equals((await untilLed(context)).leader);
+    expect('REG-010', leaderId, 'leader in the response').equals((await untilQuorumLeader(context)).leader);
     const current = Number(leaderEpoch);
     await independently(context, async () => {
       const later = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current + 1 });

@@ -5,7 +5,7 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { deleteTopic, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
 import { listedBrokers, partitionState, untilInSync, untilListed } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 const sessionTimeoutMs = 6_000;
 
@@ -25,7 +25,7 @@ export default defineCase({
     // change, and topics can still be deleted and created.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
-    const { topic, producer, before } = await replicatedTopic(context, { count: 1 });
+    const { topic, producer, before } = await createReplicatedTopic(context, { count: 1 });
     const active = await controllerOf(client);
     // If clients are not told which controller is active, each is lost in turn.
     const inTurn = cluster.controllers.includes(active) ? [active] : cluster.controllers;

@@ -13,14 +13,14 @@ import type { Reply } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
 import { FakeQuorum, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Answer, Received } from '../../testkit/peers/fake-quorum-member.ts';
-import { hangUp } from '../../testkit/peers/fake-zk-broker.ts';
+import { closeConnection } from '../../testkit/peers/fake-zk-broker.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -122,7 +122,7 @@ const failure =
 const outcomes: readonly (readonly [string, readonly Answering[], number | 'closed'])[] = [
   ['a response', [refusalOf], INVALID_CONFIG],
   ['NOT_CONTROLLER and then a response', [failure(NOT_CONTROLLER), refusalOf], INVALID_CONFIG],
-  ['a closed connection and then a response', [() => hangUp, refusalOf], INVALID_CONFIG],
+  ['a closed connection and then a response', [() => closeConnection, refusalOf], INVALID_CONFIG],
   ['CLUSTER_AUTHORIZATION_FAILED', [failure(CLUSTER_AUTHORIZATION_FAILED)], UNKNOWN_SERVER_ERROR],
   ['a response to another request', [(envelope) => refusalOf(envelope, 1)], UNKNOWN_SERVER_ERROR],
   [
@@ -146,7 +146,7 @@ async function forwardRequests(
   const resource = { resourceType: TOPIC, resourceName: name };
   const setting = { name: 'retention.ms', value: '1' };
   const requests = [
-    ['CreateTopics', 5, { topics: [aTopic(name)], timeoutMs: 30_000, validateOnly: true }],
+    ['CreateTopics', 5, { topics: [newTopic(name)], timeoutMs: 30_000, validateOnly: true }],
     [
       'IncrementalAlterConfigs',
       0,
@@ -224,7 +224,7 @@ async function askForProducerIds(
   const answers: readonly Answer[] = [
     { errorCode: STALE_BROKER_EPOCH, producerIdStart: 1_000n, producerIdLen: 1_000 },
     { errorCode: NOT_CONTROLLER, producerIdStart: 2_000n, producerIdLen: 1_000 },
-    hangUp,
+    closeConnection,
     { producerIdStart: 7_000n, producerIdLen: 2 },
   ];
   const asked: Tree[] = [];

@@ -5,7 +5,7 @@ import {
   untilInSync,
   untilListed,
 } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'membership/previous-epoch',
@@ -26,7 +26,7 @@ export default defineCase({
     // The fenced fake replica stays an eligible leader replica (ELR). So the real broker is elected only if
     // it is eligible too, and not as the last known leader.
     const other = await FakeBroker.join(context);
-    await createOn(context, topic, [node, other.id], undefined, {
+    await createOnBrokers(context, topic, [node, other.id], undefined, {
       'min.insync.replicas': '2',
     });
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { FakeBroker, fakeBrokerConfig, unusedBrokerId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'membership/producer-id-blocks',
@@ -18,7 +18,7 @@ export default defineCase({
       [
         ['an earlier broker epoch', one.id, one.epoch - 1n],
         ['a later broker epoch', one.id, one.epoch + 1n],
-        ['an unknown broker', unusedId(context), one.epoch],
+        ['an unknown broker', unusedBrokerId(context), one.epoch],
       ] as const,
       async ([what, id, epoch]) => {
         expect('REG-042', (await allocate(id, epoch)).errorCode, `error code for ${what}`).isError(

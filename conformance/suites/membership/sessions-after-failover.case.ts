@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import { listedBrokers, sortedIds } from '../../testkit/cluster/replicas.ts';
 
 const sessionMs = 9_000;
 /** This much of the silent broker's session has passed when the active controller is killed. */
@@ -24,12 +24,12 @@ export default defineCase({
     // controller must give each broker a whole new session, and then fence only the dead one.
     const { client, cluster, expect, evidence } = context;
     const killedBroker = cluster.nodes[1]!;
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     await cluster.stop(killedBroker, 'kill');
     await client.sleep(silenceMs);
     const killedAt = (await client.now()).monotonicMs;
     await cluster.stop(before.leader, 'kill');
-    await untilLed(
+    await untilQuorumLeader(
       context,
       cluster.controllers.filter((id) => id !== before.leader),
       promised('QUO-062', 'another active controller'),
@@ -43,7 +43,7 @@ export default defineCase({
         const listed = await listedBrokers(client);
         if (!(await isInSession())) return 'ended';
         expect('REG-017', listed, 'brokers in Metadata during the new session', 'cluster-state').equals(
-          sorted(cluster.nodes),
+          sortedIds(cluster.nodes),
         );
         evidence('looks');
         return 'running';
@@ -58,7 +58,7 @@ export default defineCase({
     await client.sleep(afterwardsMs); // The session of the other broker would end at about the same time.
     const later = await listedBrokers(client);
     expect('REG-018', later, 'brokers in Metadata after the new session', 'cluster-state').equals(
-      sorted(cluster.nodes.filter((node) => node !== killedBroker)),
+      sortedIds(cluster.nodes.filter((node) => node !== killedBroker)),
     );
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
-import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { chooseRoles } from '../../testkit/cluster/held-followers.ts';
 import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
     // replica, the other replica leads, and the broker can register again when it starts.
     const { client, cluster, expect, topicName, enforces, offers } = context;
     const topic = topicName();
-    const [stays, , brokerId] = await rolesOf(context);
+    const [stays, , brokerId] = await chooseRoles(context);
     await client.createTopic(topic, { replicas: [brokerId, stays] });
     await untilInSync(client, topic, [stays, brokerId]);
     // A killed broker still leads when it is unregistered.

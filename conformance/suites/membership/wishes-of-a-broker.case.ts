@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { BrokerHeartbeatResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventualBrokers, eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { eventualBrokers, eventualPartition, sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 const [id, otherId] = [71, 72];
 /** A heartbeat with this offset claims to have read the whole metadata log, and more. */
@@ -42,7 +42,7 @@ export default defineCase({
     await broker.register('first');
     const topic = topicName();
     const [follower] = cluster.nodes as [number];
-    const { leader } = await createOn(context, topic, [id, follower], [id, follower], {}, 'REG-031');
+    const { leader } = await createOnBrokers(context, topic, [id, follower], [id, follower], {}, 'REG-031');
     expect(
       'REG-031',
       leader,
@@ -68,7 +68,7 @@ export default defineCase({
       false,
     ]);
     const listed = await eventualBrokers(client, (brokers) => !brokers.includes(otherId));
-    expect('REG-032', listed, 'brokers in Metadata', 'cluster-state').equals(sorted(cluster.nodes));
+    expect('REG-032', listed, 'brokers in Metadata', 'cluster-state').equals(sortedIds(cluster.nodes));
     evidence('fenced');
 
     for (const wantFence of [false, true]) {

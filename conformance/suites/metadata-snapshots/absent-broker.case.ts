@@ -7,7 +7,7 @@ import {
   createTopic,
   deleteTopic,
   isListed,
-  viewOf,
+  readTopicView,
 } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 
@@ -62,7 +62,7 @@ export default defineCase({
     const restarted = brokers.others(absent)[0]!;
     const expectOmitted = async (when: string): Promise<void> => {
       const view = await brokers.eventually(
-        async () => await viewOf(brokers, topic, restarted),
+        async () => await readTopicView(brokers, topic, restarted),
         (one) => isListed(one, restarted) && !isListed(one, absent),
       );
       expect('REG-043.1', view && isListed(view, absent), `whether a broker lists a stopped one ${when}`)

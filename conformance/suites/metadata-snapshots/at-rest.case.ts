@@ -3,9 +3,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
-import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { alterQuotas, ofClient, set } from '../../testkit/security/quotas.ts';
-import { alter, upsertion } from '../../testkit/security/scram-credentials.ts';
+import { BROKER, changeConfigs, SET } from '../../testkit/admin/configs.ts';
+import { alterQuotas, clientEntity, quotaEntry } from '../../testkit/security/quotas.ts';
+import { alterCredentials, credentialUpsertion } from '../../testkit/security/scram-credentials.ts';
 
 const home = '__cluster_metadata-0';
 const looksAt: readonly RequirementId[] = ['BAT-013', 'SNP-001', 'SNP-002'];
@@ -46,11 +46,11 @@ export default defineCase({
     // Quotas, credentials and settings put further kinds of records into the snapshots, if the broker accepts
     // them.
     if (client.versions('AlterClientQuotas'))
-      await alterQuotas(client, [set(ofClient('app'), { producer_byte_rate: 1_000_000 })]);
+      await alterQuotas(client, [quotaEntry(clientEntity('app'), { producer_byte_rate: 1_000_000 })]);
     if (client.versions('AlterUserScramCredentials'))
-      await alter(client, [upsertion('ann', 'SCRAM-SHA-256', 'secret')]);
+      await alterCredentials(client, [credentialUpsertion('ann', 'SCRAM-SHA-256', 'secret')]);
     if (client.versions('IncrementalAlterConfigs'))
-      await errorsOf(client, [[BROKER, '', [['log.retention.ms', SET, '1000000']]]]);
+      await changeConfigs(client, [[BROKER, '', [['log.retention.ms', SET, '1000000']]]]);
     const before = (await snapshotsOn(disk)).length;
     // Each topic takes more than 200 bytes.
     for (let topics = 0; topics < mostTopics && (await snapshotsOn(disk)).length < before + 2; topics++)

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 const intervalMs = 4_000;
 const retentionMs = 30_000;
@@ -37,7 +37,7 @@ export default defineCase({
     const absentAt = new Map<string, number>();
     let [lookedMs, deleted] = [beganMs, [] as string[]];
     for (let change = 0; deleted.length === 0 && lookedMs - beganMs < longestMs; change++) {
-      await errorsOf(client, [[TOPIC, topic, [['segment.ms', SET, String(1_000_000 + change)]]]]);
+      await changeConfigs(client, [[TOPIC, topic, [['segment.ms', SET, String(1_000_000 + change)]]]]);
       await client.sleep(1_000);
       const [atMs, names] = [await nowMs(), await snapshots()];
       for (const name of names)

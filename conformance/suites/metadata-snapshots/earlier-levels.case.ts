@@ -1,9 +1,9 @@
 import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { assigned } from '../../testkit/admin/topics.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { ControllerConnection, metadataFetch, untilLed } from '../../testkit/cluster/controllers.ts';
+import { assignedTopic } from '../../testkit/admin/topics.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataFetch, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeMetadataLog, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
@@ -115,7 +115,10 @@ export default defineCase({
       });
       const heartbeat = { brokerId, brokerEpoch, currentMetadataOffset: brokerEpoch };
       await ask('BrokerHeartbeat', { ...heartbeat, wantFence: false });
-      await ask('CreateTopics', { topics: [assigned(`at-${level}`, [[0, [brokerId]]])], timeoutMs: 30_000 });
+      await ask('CreateTopics', {
+        topics: [assignedTopic(`at-${level}`, [[0, [brokerId]]])],
+        timeoutMs: 30_000,
+      });
       await ask('BrokerHeartbeat', { ...heartbeat, wantFence: true });
 
       await copyLog(context, controller, log);
@@ -148,7 +151,7 @@ async function formatWith(context: CaseContext, featureLevel: number): Promise<C
       await disk.remove(`__cluster_metadata-0/${name}`);
     await disk.write('bootstrap.checkpoint', bootstrap.snapshot!.bytes);
   });
-  return await ControllerConnection.open(context, (await untilLed(context)).leader);
+  return await ControllerConnection.open(context, (await untilQuorumLeader(context)).leader);
 }
 
 async function copyLog(
@@ -156,7 +159,7 @@ async function copyLog(
   controller: ControllerConnection,
   log: FakeMetadataLog,
 ): Promise<void> {
-  const { epoch, highWatermark } = await untilLed(context);
+  const { epoch, highWatermark } = await untilQuorumLeader(context);
   const copy = async (): Promise<bigint> => {
     const position = {
       currentLeaderEpoch: epoch,
@@ -164,7 +167,7 @@ async function copyLog(
       lastFetchedEpoch: log.end.epoch,
     };
     const { records } =
-      onlyRow((await controller.call('Fetch', metadataFetch(99, position, {}))).responses) ?? {};
+      onlyPartition((await controller.call('Fetch', metadataFetch(99, position, {}))).responses) ?? {};
     if (records instanceof Uint8Array) log.copy(records);
     return log.end.endOffset;
   };

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { existingTopics } from '../../testkit/admin/topics.ts';
 
 const mostTopics = 40;
 
@@ -37,6 +37,8 @@ export default defineCase({
     ).equals([]);
     expect('SNP-007', left.length, 'snapshots').atLeast(1);
     await cluster.restart(node, 'clean');
-    expect('SNP-007', await existing(client, topics, topics.length), 'topics after a restart').equals(topics);
+    expect('SNP-007', await existingTopics(client, topics, topics.length), 'topics after a restart').equals(
+      topics,
+    );
   },
 });

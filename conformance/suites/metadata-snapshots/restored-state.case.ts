@@ -2,15 +2,15 @@ import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/e
 import { type CaseContext, defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, describeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -21,12 +21,12 @@ const mostChanges = 100;
  */
 async function untilInSnapshot(context: CaseContext, filler: string): Promise<void> {
   const { client, untestable } = context;
-  const { leader, epoch, highWatermark } = await untilLed(context);
+  const { leader, epoch, highWatermark } = await untilQuorumLeader(context);
   const observer = await FakeVoter.open(context, { id: 99, node: leader });
   for (let change = 0; change < mostChanges; change++) {
     const { snapshotId } = (await observer.fetch({ currentLeaderEpoch: epoch })).partition;
     if ((((snapshotId as Tree | undefined)?.endOffset ?? -1n) as bigint) >= highWatermark) return;
-    await errorsOf(client, [[TOPIC, filler, [['segment.ms', SET, String(1_000_000 + change)]]]]);
+    await changeConfigs(client, [[TOPIC, filler, [['segment.ms', SET, String(1_000_000 + change)]]]]);
   }
   untestable('the controller wrote no snapshot (SNP-006)');
 }
@@ -40,8 +40,10 @@ async function loseBroker(context: CaseContext, other: number): Promise<() => Pr
   const { client, topicName } = context;
   const [lost, elected] = [await FakeBroker.join(context), await FakeBroker.join(context)];
   const topic = topicName('recovering');
-  await createOn(context, topic, [lost.id, elected.id], undefined, { 'min.insync.replicas': '1' });
-  await createOn(context, topicName('eligible'), [other, lost.id], undefined, { 'min.insync.replicas': '2' });
+  await createOnBrokers(context, topic, [lost.id, elected.id], undefined, { 'min.insync.replicas': '1' });
+  await createOnBrokers(context, topicName('eligible'), [other, lost.id], undefined, {
+    'min.insync.replicas': '2',
+  });
   for (const broker of [elected, lost]) await broker.heartbeat({ wantFence: true });
   await elected.heartbeat();
   await errorOfElection(client, topic, 'unclean');
@@ -93,8 +95,8 @@ export default defineCase({
     const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     await leader.register('first', { rack: 'west' });
     const absent = await absentBroker(context);
-    await createOn(context, filler, [leader.id]);
-    await createOn(context, topic, [leader.id, follower.id], undefined, { 'retention.ms': '4711' });
+    await createOnBrokers(context, filler, [leader.id]);
+    await createOnBrokers(context, topic, [leader.id, follower.id], undefined, { 'retention.ms': '4711' });
     const topicId = await client.topicId(topic);
     const leaderEpoch = await nextLeaderEpoch(context, topic, absent);
     await errorOfReassignment(client, topic, [leader.id, absent]);
@@ -123,11 +125,11 @@ export default defineCase({
       return {
         eligible:
           client.versions('DescribeTopicPartitions') &&
-          onlyRow((await client.call('DescribeTopicPartitions', 0, eligible)).topics),
+          onlyPartition((await client.call('DescribeTopicPartitions', 0, eligible)).topics),
         brokers: brokersOf({ brokers: brokers! }).filter(({ nodeId }) => nodeId !== node),
         topics,
         features: features.map(({ name, maxVersionLevel }) => `${name} ${maxVersionLevel}`).sort(),
-        retention: (await described(client, TOPIC, topic, ['retention.ms'])).get('retention.ms')?.value,
+        retention: (await describeConfigs(client, TOPIC, topic, ['retention.ms'])).get('retention.ms')?.value,
       };
     };
     const reassignments = async (): Promise<unknown> =>

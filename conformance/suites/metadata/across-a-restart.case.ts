@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -24,9 +24,9 @@ export default defineCase({
     };
     const epochOf = (answer: MetadataResponse): unknown =>
       (topicNamed(answer, name)?.partitions ?? [])[0]?.leaderEpoch;
-    const before = await metadataUntil(client, version, byName(version, [name]), led);
+    const before = await metadataUntil(client, version, metadataRequest(version, [name]), led);
     await cluster.restart(await client.leaderOf(name), axis.how === 'kill' ? 'kill' : 'clean');
-    const after = await metadataUntil(client, version, byName(version, [name]), led);
+    const after = await metadataUntil(client, version, metadataRequest(version, [name]), led);
     expect('META-014', after.clusterId, 'cluster id after the restart').equals(before.clusterId);
     if (!canCheck({ Metadata: 7 }, 'META-008')) return;
     expect('META-008.1', led(after), 'the partition has a leader again', 'cluster-state')

@@ -1,8 +1,13 @@
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
 import { inapplicable } from '../../driver/endings.ts';
-import { isRefusal, plainPayload, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
+import {
+  isRefusal,
+  type RawReply,
+  sendOnNewConnection,
+  validPayload,
+} from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import { messageOf, versionsOf } from '../../wire/schema.ts';
 
@@ -66,9 +71,9 @@ export default defineCase({
     const min = row.minVersion;
     const max = row.maxVersion;
     const request = messageOf(`${api}Request`);
-    await eachExample(sequence(min, max + 1), async (version) => {
+    await eachExample(numberRange(min, max + 1), async (version) => {
       if (!request.isValid(version)) return;
-      const reply = await sendAlone(client, plainPayload(api, version));
+      const reply = await sendOnNewConnection(client, validPayload(api, version));
       const served = isAnswer(api, version, reply);
       // AMB-META-1: a broker may advertise Produce v0 to v2 for old clients, but close the connection on such
       // a request.
@@ -87,7 +92,7 @@ export default defineCase({
         // The request is valid where the version exists, so that the rejection does not come from an invalid
         // body.
         const form = request.isValid(version) ? version : newest;
-        const reply = await sendAlone(client, plainPayload(api, form, { apiVersion: version }));
+        const reply = await sendOnNewConnection(client, validPayload(api, form, { apiVersion: version }));
         expect('META-002.2', reply, `reply to ${api} v${version}`, { trigger: 'invalid' }).holds(
           isRefusal,
           'a rejection, because the version is not advertised',

@@ -1,7 +1,7 @@
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import type { MetadataPartition } from '../../testkit/cluster/metadata.ts';
-import { byName, metadataUntil, topicsOf } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, metadataUntil, topicsOf } from '../../testkit/cluster/metadata.ts';
 
 /** The in-sync replicas of a partition that are not among its replicas. */
 function straysOf(row: MetadataPartition): number[] {
@@ -24,7 +24,7 @@ export default defineCase({
     const name = topicName();
     await client.createTopic(name, { partitions: 4 });
     // The request names the topic twice; the response must list it once.
-    const request = byName(version, [name, name]);
+    const request = metadataRequest(version, [name, name]);
     // A cluster may reassign new partitions by itself, so the case waits for that (AMB-META-3).
     const answer = await metadataUntil(client, version, request, (one) => !hasStrays(one));
     const brokers = answer.brokers.map((broker) => broker.nodeId);

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const notAsked = -2_147_483_648;
 /** Bits 3 to 14, which stand for the existing operations. */
@@ -35,10 +35,10 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
-    await fill(client, name, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, name, { batches: 1, recordsEach: 1 });
     await client.fetchAll(name, 0);
     const cluster = version <= 10;
-    const plain = await client.call('Metadata', version, byName(version, [name]));
+    const plain = await client.call('Metadata', version, metadataRequest(version, [name]));
     expect(
       'RSP-019',
       topicNamed(plain, name)?.topicAuthorizedOperations,
@@ -50,7 +50,7 @@ export default defineCase({
         notAsked,
       );
 
-    const asked = { ...byName(version, [name]), includeTopicAuthorizedOperations: true };
+    const asked = { ...metadataRequest(version, [name]), includeTopicAuthorizedOperations: true };
     const body = cluster ? { ...asked, includeClusterAuthorizedOperations: true } : asked;
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;

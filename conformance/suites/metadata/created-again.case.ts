@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
-import { deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { deleteTopics, existingTopics } from '../../testkit/admin/topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
@@ -32,8 +32,8 @@ export default defineCase({
       .equals([NONE, NONE, NONE])
       .orStop();
 
-    await deleteByName(client, client.version('DeleteTopics'), [first]);
-    if ((await existing(client, [first], 0)).length > 0) untestable('the topic was not deleted');
+    await deleteTopics(client, client.version('DeleteTopics'), [first]);
+    if ((await existingTopics(client, [first], 0)).length > 0) untestable('the topic was not deleted');
     expect('META-015.1', await ask(), 'error codes after one of them was deleted', 'error').equals([
       NONE,
       NONE,

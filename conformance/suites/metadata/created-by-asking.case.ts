@@ -5,8 +5,8 @@ import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { brokerSetting, requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
 import { listsEveryNode } from '../../testkit/cluster/listed-replicas.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'metadata/created-by-asking',
@@ -50,7 +50,7 @@ export default defineCase({
         Number(factor),
       );
 
-    const bytes = await aBatch(client, 'first');
+    const bytes = await oneRecordBatch(client, 'first');
     const written = await client.eventually(
       async () => await client.produce(name, 0, bytes),
       // After other errors the record may have been appended.
@@ -61,7 +61,7 @@ export default defineCase({
       .orStop();
     expect(
       'META-015.1',
-      valuesOf(await readUpTo(client, name, 1n)),
+      recordValues(await readUpTo(client, name, 1n)),
       'records of the new topic',
       'records',
     ).equals(['first']);

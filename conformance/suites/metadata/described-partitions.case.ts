@@ -1,20 +1,20 @@
 import { defineCase } from '../../case.ts';
 import { untilNamed } from '../../driver/client/kept-leaders.ts';
-import { byName, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { metadataRequest, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { allPages, describeTopics, partitionsOf } from './topic-partitions.ts';
+import { allPages, describedPartitions, describeTopics } from './topic-partitions.ts';
 
 const statesOf = (topics: readonly (Tree | undefined)[]) =>
   topics
-    .flatMap(partitionsOf)
+    .flatMap(describedPartitions)
     .sort((a, b) => Number(a.partitionIndex) - Number(b.partitionIndex))
     .map((one) => [
       one.partitionIndex,
       one.leaderId,
       one.leaderEpoch,
       one.replicaNodes,
-      sorted(one.isrNodes),
+      sortedIds(one.isrNodes),
     ]);
 
 export default defineCase({
@@ -36,7 +36,9 @@ export default defineCase({
     const after = recentExchanges();
     const inMetadata = await untilNamed(
       async () =>
-        statesOf([topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic)]),
+        statesOf([
+          topicNamed(await client.call('Metadata', version, metadataRequest(version, [topic])), topic),
+        ]),
       (states) => states.join() === statesOf(entries).join(),
     );
     expect('META-023.1', statesOf(entries), 'partitions', { after }).equals(inMetadata);

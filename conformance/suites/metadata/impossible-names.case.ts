@@ -1,7 +1,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { INVALID_TOPIC_EXCEPTION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 const impossible = ['', '.', '..', 'a b', 'a/b', 'ü', 'x'.repeat(250)];
 /**
@@ -22,7 +22,7 @@ export default defineCase({
     const version = Number(axis.version);
     const real = topicName();
     await client.createTopic(real);
-    const asked = byName(version, [...impossible, real]);
+    const asked = metadataRequest(version, [...impossible, real]);
     const bodies = version >= 4 ? [asked, { ...asked, allowAutoTopicCreation: true }] : [asked];
     await eachExample(bodies, async (body) => {
       const answer = await client.call('Metadata', version, body);

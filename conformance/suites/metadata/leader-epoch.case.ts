@@ -1,7 +1,7 @@
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import type { MetadataPartition } from '../../testkit/cluster/metadata.ts';
-import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/leader-epoch',
@@ -21,7 +21,9 @@ export default defineCase({
       topicNamed(answer, name)?.partitions?.[0];
     // Metadata may lag behind the leader.
     const isLed = (answer: MetadataResponse): boolean => Number(partitionOf(answer)?.leaderId ?? -1) >= 0;
-    const partition = partitionOf(await metadataUntil(client, version, byName(version, [name]), isLed));
+    const partition = partitionOf(
+      await metadataUntil(client, version, metadataRequest(version, [name]), isLed),
+    );
     expect('META-008.1', partition?.leaderEpoch, 'leader epoch', 'cluster-state').atLeast(0).orStop();
     const currentLeaderEpoch = (partition?.leaderEpoch as number) + by;
     const wanted = by === 0 ? 'NONE' : 'UNKNOWN_LEADER_EPOCH';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/not-created',
@@ -12,7 +12,10 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName('absent');
     await eachExample([1, 2, 3], async (number) => {
-      const topic = topicNamed(await client.call('Metadata', version, byName(version, [name])), name);
+      const topic = topicNamed(
+        await client.call('Metadata', version, metadataRequest(version, [name])),
+        name,
+      );
       expect('META-006', topic?.errorCode, `error code of request ${number}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );

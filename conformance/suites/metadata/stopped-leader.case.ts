@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/stopped-leader',
@@ -21,7 +21,7 @@ export default defineCase({
 
     // Another case fails a cluster that keeps the stopped broker in its list (GUA-007).
     const version = client.version('Metadata', 12);
-    const describe = async () => await client.call('Metadata', version, byName(version, [name]));
+    const describe = async () => await client.call('Metadata', version, metadataRequest(version, [name]));
     const first = await client.within(10_000, describe, ({ brokers }) =>
       brokers.every(({ nodeId }) => nodeId !== stopped),
     );

@@ -17,12 +17,14 @@ export const describeTopics = async (
     cursor,
   });
 
-export const partitionsOf = (topic: Tree | undefined): readonly Tree[] =>
+export const describedPartitions = (topic: Tree | undefined): readonly Tree[] =>
   (topic?.partitions ?? []) as readonly Tree[];
 
 /** The partitions of a response as `orders-0`, in its order. */
 export const partitionNames = (page: Page): string[] =>
-  topicsOf(page).flatMap((topic) => partitionsOf(topic).map((one) => `${topic.name}-${one.partitionIndex}`));
+  topicsOf(page).flatMap((topic) =>
+    describedPartitions(topic).map((one) => `${topic.name}-${one.partitionIndex}`),
+  );
 
 /** The responses from the first to the one without a next cursor, but at most `mostPages`. */
 export async function allPages(

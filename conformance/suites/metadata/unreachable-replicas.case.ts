@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { sortedIds, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { describeTopics, partitionsOf } from './topic-partitions.ts';
+import { describedPartitions, describeTopics } from './topic-partitions.ts';
 
 export default defineCase({
   id: 'metadata/unreachable-replicas',
@@ -28,9 +28,9 @@ export default defineCase({
     await hidden.untilUnfenced();
 
     const [led, leaderless, unlisted] = [topicName('led'), topicName('leaderless'), topicName('unlisted')];
-    await createOn(context, led, [serving.id, fenced, hidden.id], [serving.id, hidden.id]);
-    await createOn(context, unlisted, [hidden.id, serving.id]);
-    await createOn(context, leaderless, [lost.id]);
+    await createOnBrokers(context, led, [serving.id, fenced, hidden.id], [serving.id, hidden.id]);
+    await createOnBrokers(context, unlisted, [hidden.id, serving.id]);
+    await createOnBrokers(context, leaderless, [lost.id]);
     await lost.heartbeat({ wantFence: true });
     await untilPartition(
       client,
@@ -43,15 +43,19 @@ export default defineCase({
       answer: { readonly topics: readonly (Tree & { readonly name: string | null })[] },
       name: string,
     ): unknown[] => {
-      const [row] = partitionsOf(topicNamed(answer, name));
-      return [row?.errorCode, row?.leaderId, sorted(row?.offlineReplicas ?? [])];
+      const [row] = describedPartitions(topicNamed(answer, name));
+      return [row?.errorCode, row?.leaderId, sortedIds(row?.offlineReplicas ?? [])];
     };
     const what = 'error code, leader and offline replicas';
-    const ofLed = [0, serving.id, sorted([fenced, hidden.id])];
+    const ofLed = [0, serving.id, sortedIds([fenced, hidden.id])];
     await context.eachExample(
       new Set([5, client.version('Metadata', 6), client.version('Metadata', 12)]),
       async (version) => {
-        const answer = await client.call('Metadata', version, byName(version, [led, leaderless, unlisted]));
+        const answer = await client.call(
+          'Metadata',
+          version,
+          metadataRequest(version, [led, leaderless, unlisted]),
+        );
         expect('META-029', stateIn(answer, led), `${what} in v${version}`).equals(ofLed);
         expect(
           'META-029',

@@ -9,8 +9,8 @@ import { LEADER_NOT_AVAILABLE, NONE } from '../../../spec/protocol/generated/err
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { VersionTrials } from './version-trial.ts';
@@ -63,7 +63,7 @@ async function newTopic(
  */
 async function ofAbsentTopic({ client, topicName }: CaseContext, trials: VersionTrials): Promise<void> {
   if ((client.versions('Metadata')?.max ?? 0) < 4) return;
-  const body = (version: number) => byName(version, [topicName('absent')]);
+  const body = (version: number) => metadataRequest(version, [topicName('absent')]);
 
   // A broker may create the topic after its first response.
   const hasCreated = async (): Promise<boolean> => {
@@ -129,7 +129,7 @@ async function ofCoordinators(context: CaseContext, trials: VersionTrials): Prom
   });
   const node = context.cluster.nodes.find((id) => id === (found?.coordinators?.[0] ?? found)?.nodeId);
   const upTo = topicId === zeroTopicId ? 9 : undefined;
-  const offsets = offsetsOf(name, 0, 0n).map((row) => ({ ...row, topicId }));
+  const offsets = topicsToCommit(name, 0, 0n).map((row) => ({ ...row, topicId }));
   await trials.send('OffsetCommit', {
     node,
     upTo,

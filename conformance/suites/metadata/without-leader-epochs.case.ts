@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'metadata/without-leader-epochs',
@@ -12,7 +12,7 @@ export default defineCase({
   async run({ client, expect, topicName }) {
     const name = topicName();
     await client.createTopic(name);
-    await fill(client, name, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, name, { batches: 1, recordsEach: 1 });
     const fetchAsSarama = async () => {
       const metadata = await client.call('Metadata', client.version('Metadata', 9), { topics: [{ name }] });
       const currentLeaderEpoch = topicNamed(metadata, name)?.partitions[0]?.leaderEpoch ?? 0;

@@ -1,37 +1,51 @@
 /**
  * A KRaft controller takes over a cluster in ZooKeeper mode. From then on it must write each change both to
- * its metadata log and to ZooKeeper, and tell the brokers. Two fake brokers, with the ids `a` and `b`, record
- * what they are told. "Entities" are settings, quotas, credentials, ACLs and delegation tokens.
+ * its metadata log and to ZooKeeper, and tell the brokers. Two fake brokers, with the ids `brokerA` and
+ * `brokerB`, record what they are told. "Entities" are settings, quotas, credentials, ACLs and delegation
+ * tokens.
  */
 import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { TOPIC } from '../../testkit/admin/configs.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
-import { assigned } from '../../testkit/admin/topics.ts';
-import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import {
+  expectMetadataCopied,
+  migrationEnabled,
+  readMigrationState,
+  restartWith,
+} from '../../testkit/admin/migration.ts';
+import { assignedTopic } from '../../testkit/admin/topics.ts';
+import { ControllerConnection, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { absentController, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { BothStores } from './both-stores.ts';
-import { a, awaited, b, entityChanges, firstEntities, settingOf, states } from './entities.ts';
-import { FakeMigratingBroker, full } from './fake-migrating-broker.ts';
 import {
-  credential,
+  awaitedBroker,
+  brokerA,
+  brokerB,
+  configResource,
+  entityChanges,
+  firstEntities,
+  partitionStates,
+} from './entities.ts';
+import { FakeMigratingBroker, fullRequestType } from './fake-migrating-broker.ts';
+import {
   deletionsPath,
   producerIdsPath,
-  put,
   putTopic,
-  readers,
+  putZnode,
+  readAclZnode,
   removeAll,
   removeTopic,
-  settings,
+  settingsZnode,
+  storedCredential,
   storedPartitions,
-  token,
+  tokenZnode,
 } from './stored-cluster.ts';
 
 /** Longer than a take-over or a write takes. */
@@ -95,20 +109,20 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const zookeeper = await ZooKeeper.open(context);
   const stores = new BothStores(context, zookeeper);
   for (const topic of ['kept', 'deleted']) await client.createTopic(topic, { subjectDefaults: true });
-  await cluster.start(cluster.controller!, { ...migrates, ...fakeBrokerConfig, ...authorizer });
+  await cluster.start(cluster.controller!, { ...migrationEnabled, ...fakeBrokerConfig, ...authorizer });
   // The controller waits for each broker that is registered in ZooKeeper, so this one holds the copy back.
-  const gate = await FakeZkBroker.register(context, awaited);
-  for (const each of cluster.nodes) await restartWith(context, each, migrates);
+  const gate = await FakeZkBroker.register(context, awaitedBroker);
+  for (const each of cluster.nodes) await restartWith(context, each, migrationEnabled);
   await withoutController({ client, zookeeper }, cluster.nodes);
 
   await zookeeper.change({ create: `${deletionsPath}/deleted` });
-  for (let version = 0; version <= 2; version++) await putTopic(zookeeper, 'states', states);
+  for (let version = 0; version <= 2; version++) await putTopic(zookeeper, 'states', partitionStates);
   await putTopic(zookeeper, 'moving', [
-    { replicas: [b, a], adding: [b], removing: [a], leader: a, isr: [a] },
+    { replicas: [brokerB, brokerA], adding: [brokerB], removing: [brokerA], leader: brokerA, isr: [brokerA] },
   ]);
-  await putTopic(zookeeper, 'new', [{ replicas: [b, a] }]);
+  await putTopic(zookeeper, 'new', [{ replicas: [brokerB, brokerA] }]);
   Object.assign(stores.entities, firstEntities);
-  for (const [path, json] of Object.entries(firstEntities)) await put(zookeeper, path, json);
+  for (const [path, json] of Object.entries(firstEntities)) await putZnode(zookeeper, path, json);
   // Brokers with an authorizer and with delegation tokens would have created them.
   for (const create of [
     '/kafka-acl-changes',
@@ -116,26 +130,26 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
     '/delegation_token/token_changes',
   ])
     await zookeeper.tryChange({ create });
-  await put(zookeeper, producerIdsPath, block(lastProducerId));
+  await putZnode(zookeeper, producerIdsPath, block(lastProducerId));
   const { 'deleted/0': _, 'kept/0': kept, ...before } = await storedPartitions(zookeeper);
 
   // Apache Kafka looks at the brokers again at once after a registration.
-  const first = await FakeMigratingBroker.join(context, a);
+  const first = await FakeMigratingBroker.join(context, brokerA);
   await zookeeper.change({ delete: gate.path });
   await first.register();
   await client.sleep(settledAfterMs);
-  const early = await migrationIn(zookeeper);
+  const early = await readMigrationState(zookeeper);
   expect('MIG-003', early.kraftEpoch, 'kraftControllerEpoch while a broker with replicas is missing').equals(
     -1,
   );
   await gate.register(context);
-  const second = await FakeMigratingBroker.join(context, b);
+  const second = await FakeMigratingBroker.join(context, brokerB);
   await gate.leave();
   await first.register();
 
   stores.fakes.push(first, second);
-  stores.liveBrokers = [...cluster.nodes, a, b];
-  await expectCopied(context, zookeeper);
+  stores.liveBrokers = [...cluster.nodes, brokerA, brokerB];
+  await expectMetadataCopied(context, zookeeper);
   await stores.expectPartitions('MIG-007', 'after the copy', {
     ...before,
     'kept/0': { topicId: kept?.topicId ?? '' },
@@ -148,9 +162,9 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const request = first.requests.find(isApi('LeaderAndIsr')) ?? { body: {} as Tree };
   expect(
     'MIG-016',
-    [request.body.type, partitionsOf(request).length],
+    [request.body.type, requestedPartitions(request).length],
     'type and replicas of the first LeaderAndIsr',
-  ).equals([full, Object.keys(before).length]);
+  ).equals([fullRequestType, Object.keys(before).length]);
   const directories = async (): Promise<string[]> =>
     (await cluster.disk(node).list(''))
       .map(({ name }) => name.replace(/\..*-stray$/, '-stray'))
@@ -175,7 +189,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
 /** The znode of the latest block of 1,000 producer ids. */
 const block = (lastId: number): Tree => ({
   version: 1,
-  broker: a,
+  broker: brokerA,
   block_start: String(lastId - 999),
   block_end: String(lastId),
 });
@@ -200,48 +214,55 @@ async function changePartitions({
   await stores.expect('MIG-010', 'settings of the deleted topic', left, null);
 
   const configs = [{ name: 'retention.ms', value: '1000010' }];
-  await change('CreateTopics', { timeoutMs, topics: [assigned('later', [[0, [a, b]]], { configs })] });
+  await change('CreateTopics', {
+    timeoutMs,
+    topics: [assignedTopic('later', [[0, [brokerA, brokerB]]], { configs })],
+  });
   await change('CreatePartitions', {
     timeoutMs,
-    topics: [{ name: 'later', count: 2, assignments: [{ brokerIds: [b, a] }] }],
+    topics: [{ name: 'later', count: 2, assignments: [{ brokerIds: [brokerB, brokerA] }] }],
   });
-  stores.entities['/config/topics/later'] = settings({ 'retention.ms': '1000010' });
+  stores.entities['/config/topics/later'] = settingsZnode({ 'retention.ms': '1000010' });
   await stores.expectPartitions('MIG-010', 'after CreateTopics and CreatePartitions', {
-    'later/0': { replicas: [a, b], leader: a, isr: [a, b] },
-    'later/1': { replicas: [b, a], leader: b, isr: [a, b] },
+    'later/0': { replicas: [brokerA, brokerB], leader: brokerA, isr: [brokerA, brokerB] },
+    'later/1': { replicas: [brokerB, brokerA], leader: brokerB, isr: [brokerA, brokerB] },
   });
 
   await first.changeIsr('states/0', [first]);
   await second.changeIsr('states/1', [second]);
   await first.changeIsr('moving/0', [first, second]);
   await stores.expectPartitions('MIG-010', 'after AlterPartition', {
-    'states/0': { leader: a, isr: [a] },
-    'states/1': { leader: b, isr: [b], isRecovering: false },
-    'moving/0': { replicas: [b], adding: [], removing: [], leader: b, isr: [b] },
+    'states/0': { leader: brokerA, isr: [brokerA] },
+    'states/1': { leader: brokerB, isr: [brokerB], isRecovering: false },
+    'moving/0': { replicas: [brokerB], adding: [], removing: [], leader: brokerB, isr: [brokerB] },
   });
   await second.changeIsr('states/1', [first, second]);
-  await reassign([a]);
+  await reassign([brokerA]);
   await stores.expectPartitions('MIG-010', 'after a larger ISR and a reassignment', {
-    'states/1': { isr: [a, b] },
-    'moving/0': { adding: [a], removing: [b], isr: [b] },
+    'states/1': { isr: [brokerA, brokerB] },
+    'moving/0': { adding: [brokerA], removing: [brokerB], isr: [brokerB] },
   });
 
   await second.broker.heartbeat({ wantFence: true });
-  stores.liveBrokers = [...nodes, a];
+  stores.liveBrokers = [...nodes, brokerA];
   await stores.expectPartitions('MIG-010', 'after a broker was fenced', {
-    'states/1': { leader: a, isr: [a] },
+    'states/1': { leader: brokerA, isr: [brokerA] },
     'moving/0': { leader: -1 },
   });
-  await change('CreateTopics', { timeoutMs, topics: [assigned('missed', [[0, [b, a]]])] });
-  await stores.expectPartitions('MIG-010', 'without that broker', { 'missed/0': { leader: a, isr: [a] } });
+  await change('CreateTopics', { timeoutMs, topics: [assignedTopic('missed', [[0, [brokerB, brokerA]]])] });
+  await stores.expectPartitions('MIG-010', 'without that broker', {
+    'missed/0': { leader: brokerA, isr: [brokerA] },
+  });
   await second.serve();
   const isTold = 'missed/0' in second.knowledge([]).metadata;
   context.expect('MIG-015', isTold, 'whether the fenced broker was notified of a new topic').equals(false);
   await second.broker.heartbeat();
-  stores.liveBrokers = [...nodes, a, b];
-  await stores.expectPartitions('MIG-010', 'after that broker was unfenced', { 'moving/0': { leader: b } });
+  stores.liveBrokers = [...nodes, brokerA, brokerB];
+  await stores.expectPartitions('MIG-010', 'after that broker was unfenced', {
+    'moving/0': { leader: brokerB },
+  });
 
-  const { controller } = await migrationIn(stores.zookeeper);
+  const { controller } = await readMigrationState(stores.zookeeper);
   for (const { broker, requests } of [first, second]) {
     const senders = requests.map(
       ({ body }) => `${body.controllerId} ${body.controllerEpoch} ${body.brokerEpoch}`,
@@ -267,16 +288,17 @@ async function changeEntities({ context, stores, fakes: [{ broker }], change }: 
     await stores.expectEntities(id, `after ${api}`, Object.keys(znodes));
   }
 
-  const { highWatermark } = await untilLed(context);
+  const { highWatermark } = await untilQuorumLeader(context);
   const given = await change('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
   expect('MIG-009', given.producerIdStart, 'first producer id', 'other').atLeast(BigInt(lastProducerId + 1));
   await expectTaken(stores, 'MIG-010', Number(given.producerIdStart) + Number(given.producerIdLen) - 1);
 
-  const isNoted = async (): Promise<boolean> => (await migrationIn(stores.zookeeper)).offset >= highWatermark;
+  const isNoted = async (): Promise<boolean> =>
+    (await readMigrationState(stores.zookeeper)).offset >= highWatermark;
   await stores.expect('MIG-012', 'whether /migration has the offset of the last change', isNoted, true);
-  const { offset } = await migrationIn(stores.zookeeper);
+  const { offset } = await readMigrationState(stores.zookeeper);
   expect('MIG-012', BigInt(offset), 'offset in /migration').atMost(
-    (await untilLed(context)).highWatermark - 1n,
+    (await untilQuorumLeader(context)).highWatermark - 1n,
   );
 }
 
@@ -290,9 +312,9 @@ async function expectTaken(stores: BothStores, id: 'MIG-010' | 'MIG-013', produc
 
 /** Makes the only controller lose its leadership and win it again, and returns its quorum epoch. */
 async function reelect(context: CaseContext): Promise<number> {
-  const { leader, epoch } = await untilLed(context);
+  const { leader, epoch } = await untilQuorumLeader(context);
   await (await FakeVoter.open(context, { id: 99, node: leader })).vote({ replicaEpoch: epoch + 1 });
-  const look = async (): Promise<number> => (await untilLed(context)).epoch;
+  const look = async (): Promise<number> => (await untilQuorumLeader(context)).epoch;
   return await context.client.eventually(look, (found) => found > epoch);
 }
 
@@ -302,10 +324,12 @@ async function changeInLogAlone(
   why: string,
   value: string,
 ): Promise<void> {
-  await change('IncrementalAlterConfigs', { resources: [settingOf(TOPIC, 'moving', 'retention.ms', value)] });
+  await change('IncrementalAlterConfigs', {
+    resources: [configResource(TOPIC, 'moving', 'retention.ms', value)],
+  });
   await context.client.sleep(settledAfterMs);
   await stores.expectEntities('MIG-010', `after a change when ${why}`, []);
-  stores.entities['/config/topics/moving'] = settings({ 'retention.ms': value });
+  stores.entities['/config/topics/moving'] = settingsZnode({ 'retention.ms': value });
 }
 
 /**
@@ -317,52 +341,52 @@ async function repairZooKeeper(migrating: Migrating): Promise<void> {
   const { zookeeper } = stores;
   const before = await storedPartitions(zookeeper);
   const producerId = lastProducerId + 1;
-  await put(zookeeper, '/migration', {
+  await putZnode(zookeeper, '/migration', {
     ...jsonOf(await zookeeper.get('/migration')),
     kraft_controller_id: 999,
   });
   await changeInLogAlone(migrating, 'another controller has written /migration', '3000001');
 
   const changeZnode = async (path: string, fields: Tree): Promise<void> =>
-    await put(zookeeper, path, { ...jsonOf(await zookeeper.get(path)), ...fields });
+    await putZnode(zookeeper, path, { ...jsonOf(await zookeeper.get(path)), ...fields });
   const staleFields = {
-    'states/partitions/0/state': { leader: b },
+    'states/partitions/0/state': { leader: brokerB },
     'states/partitions/1/state': { leader_epoch: 0 },
-    'states/partitions/2/state': { isr: [a, b] },
+    'states/partitions/2/state': { isr: [brokerA, brokerB] },
     'later/partitions/0/state': { leader_recovery_state: 1 },
-    moving: { partitions: { 0: [b] }, adding_replicas: {}, removing_replicas: {} },
+    moving: { partitions: { 0: [brokerB] }, adding_replicas: {}, removing_replicas: {} },
   };
   for (const [path, fields] of Object.entries(staleFields))
     await changeZnode(`/brokers/topics/${path}`, fields);
   await removeTopic(zookeeper, 'missed');
   await zookeeper.change({ delete: '/config/topics/missed' });
-  await putTopic(zookeeper, 'gone', [{ replicas: [a], leader: a }]);
-  await put(zookeeper, producerIdsPath, block(lastProducerId));
+  await putTopic(zookeeper, 'gone', [{ replicas: [brokerA], leader: brokerA }]);
+  await putZnode(zookeeper, producerIdsPath, block(lastProducerId));
   const stale = {
-    '/config/topics/states': settings({ 'retention.ms': '2000001', 'segment.ms': '1' }),
-    '/config/topics/later': settings({ 'retention.ms': '1000010', 'segment.ms': '1' }),
-    [`/config/brokers/${a}`]: settings({ 'log.retention.ms': '1000004' }),
-    '/config/users/CN%3Dbob': settings({ 'SCRAM-SHA-512': credential(5_000) }),
-    '/config/users/gone': settings({ 'SCRAM-SHA-256': credential(5_000) }),
-    '/config/clients/gone': settings({ consumer_byte_rate: '1' }),
-    '/config/clients/app': settings({ consumer_byte_rate: '1000008', producer_byte_rate: '1' }),
-    '/kafka-acl/Topic/states': readers('ann', 'bob'),
-    '/kafka-acl/Topic/gone': readers('ann'),
-    '/delegation_token/tokens/one': token('one', 8_000_000_000_000),
-    '/delegation_token/tokens/gone': token('gone', 8_000_000_000_000),
+    '/config/topics/states': settingsZnode({ 'retention.ms': '2000001', 'segment.ms': '1' }),
+    '/config/topics/later': settingsZnode({ 'retention.ms': '1000010', 'segment.ms': '1' }),
+    [`/config/brokers/${brokerA}`]: settingsZnode({ 'log.retention.ms': '1000004' }),
+    '/config/users/CN%3Dbob': settingsZnode({ 'SCRAM-SHA-512': storedCredential(5_000) }),
+    '/config/users/gone': settingsZnode({ 'SCRAM-SHA-256': storedCredential(5_000) }),
+    '/config/clients/gone': settingsZnode({ consumer_byte_rate: '1' }),
+    '/config/clients/app': settingsZnode({ consumer_byte_rate: '1000008', producer_byte_rate: '1' }),
+    '/kafka-acl/Topic/states': readAclZnode('ann', 'bob'),
+    '/kafka-acl/Topic/gone': readAclZnode('ann'),
+    '/delegation_token/tokens/one': tokenZnode('one', 8_000_000_000_000),
+    '/delegation_token/tokens/gone': tokenZnode('gone', 8_000_000_000_000),
   };
   const missing = [
     '/config/brokers/<default>',
-    `/config/brokers/${b}`,
+    `/config/brokers/${brokerB}`,
     '/config/users/dora',
     '/config/ips/10.0.0.1',
     '/kafka-acl/Topic/later',
     '/delegation_token/tokens/two',
   ];
-  for (const [path, json] of Object.entries(stale)) await put(zookeeper, path, json);
+  for (const [path, json] of Object.entries(stale)) await putZnode(zookeeper, path, json);
   for (const path of missing) await removeAll(zookeeper, path);
 
-  const epochOf = async (): Promise<unknown> => (await migrationIn(zookeeper)).controller?.epoch;
+  const epochOf = async (): Promise<unknown> => (await readMigrationState(zookeeper)).controller?.epoch;
   const epoch = Number(await epochOf());
   await reelect(context);
   const when = 'after the next election';
@@ -385,7 +409,7 @@ async function yieldToLaterController(migrating: Migrating): Promise<void> {
     ...JSON.parse(absentController),
     kraftControllerEpoch,
   });
-  const epoch = Number((await migrationIn(zookeeper)).controller?.epoch) + 1;
+  const epoch = Number((await readMigrationState(zookeeper)).controller?.epoch) + 1;
   await zookeeper.change(
     { set: '/controller', data: JSON.stringify(claimOf(1_000)) },
     { set: '/controller_epoch', data: `${epoch}` },
@@ -394,14 +418,14 @@ async function yieldToLaterController(migrating: Migrating): Promise<void> {
 
   const quorumEpoch = await reelect(context);
   for (const claimed of [1_000, quorumEpoch]) {
-    await put(zookeeper, '/controller', claimOf(claimed));
+    await putZnode(zookeeper, '/controller', claimOf(claimed));
     await client.sleep(settledAfterMs);
-    const { controller } = await migrationIn(zookeeper);
+    const { controller } = await readMigrationState(zookeeper);
     expect('MIG-006', controller?.epoch, `controller epoch after a claim of quorum epoch ${claimed}`).equals(
       epoch,
     );
   }
-  await put(zookeeper, '/controller', claimOf(quorumEpoch - 1));
+  await putZnode(zookeeper, '/controller', claimOf(quorumEpoch - 1));
   await stores.expectEntities('MIG-013', 'after a claim of an earlier quorum epoch', [
     '/config/topics/moving',
   ]);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { expectMetadataCopied, migrationEnabled, restartWith } from '../../testkit/admin/migration.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
@@ -24,9 +24,9 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const [topic, kept] = [topicName(), topicName('kept')];
     for (const name of [topic, kept]) await client.createTopic(name, { replicas: [first, absent] });
-    await cluster.start(kraft, migrates);
-    for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await expectCopied(context, zookeeper);
+    await cluster.start(kraft, migrationEnabled);
+    for (const node of cluster.nodes) await restartWith(context, node, migrationEnabled);
+    await expectMetadataCopied(context, zookeeper);
     await untilInSync(client, topic, [first, absent]);
     // Metadata can name any broker as the controller, also the one that is paused.
     const running = await client.connect(first);

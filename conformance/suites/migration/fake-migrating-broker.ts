@@ -10,14 +10,14 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';
-import { goodAnswer, liveBrokersOf, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { acceptingAnswer, liveBrokersOf, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Partition, Partitions } from './stored-cluster.ts';
 
 /** The `type` of a LeaderAndIsr or UpdateMetadata that replaces all earlier state of the broker. */
-export const full = 2;
+export const fullRequestType = 2;
 /** The leader of a deleted partition in UpdateMetadata. */
 const deleted = -2;
 
@@ -35,11 +35,11 @@ const described = ({ topicId, replicas, leader, leaderEpoch, isr }: Described): 
 const partitionIn = (row: ControlPartition): Partition => ({
   topicId: row.topicId,
   replicas: row.replicas ?? [],
-  adding: sorted(row.addingReplicas ?? []),
-  removing: sorted(row.removingReplicas ?? []),
+  adding: sortedIds(row.addingReplicas ?? []),
+  removing: sortedIds(row.removingReplicas ?? []),
   leader: Number(row.leader),
   leaderEpoch: Number(row.leaderEpoch),
-  isr: sorted(row.isr ?? []),
+  isr: sortedIds(row.isr ?? []),
   isRecovering: row.leaderRecoveryState === 1,
 });
 
@@ -89,7 +89,7 @@ export class FakeMigratingBroker {
   async serve(): Promise<void> {
     for (const request of await this.#listener.take()) {
       if (request.body.isKRaftController === true) this.#carryOut(request);
-      await this.#listener.answer(request, goodAnswer(request));
+      await this.#listener.answer(request, acceptingAnswer(request));
     }
   }
 
@@ -113,7 +113,7 @@ export class FakeMigratingBroker {
     return {
       replicas: Object.fromEntries(all.filter(([, { replicas }]) => replicas.includes(this.broker.id))),
       metadata: Object.fromEntries(all.map(([name, partition]) => [name, described(partition)])),
-      liveBrokers: sorted(liveBrokers),
+      liveBrokers: sortedIds(liveBrokers),
     };
   }
 
@@ -140,9 +140,9 @@ export class FakeMigratingBroker {
     const { api, body } = request;
     this.requests.push(request);
     const known = api === 'UpdateMetadata' ? this.#metadata : this.#replicas;
-    if (body.type === full) known.clear();
+    if (body.type === fullRequestType) known.clear();
     if (api === 'UpdateMetadata') this.#liveBrokers = liveBrokersOf(request);
-    for (const row of partitionsOf(request)) {
+    for (const row of requestedPartitions(request)) {
       const name = `${row.topic}/${row.partitionIndex}`;
       if (row.deletePartition === true || row.leader === deleted) known.delete(name);
       else if (api !== 'StopReplica') known.set(name, row);

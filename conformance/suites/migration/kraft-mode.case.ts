@@ -4,14 +4,14 @@ import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import {
-  expectCopied,
+  expectMetadataCopied,
   inKraftMode,
-  migrates,
-  migratesNoMore,
+  migrationDisabled,
+  migrationEnabled,
   restartWith,
 } from '../../testkit/admin/migration.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventualIsr, readUpTo, sorted, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { metadataRequest, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventualIsr, readUpTo, recordValues, sortedIds } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -58,24 +58,27 @@ export default defineCase({
     await askForProducerId(client);
     const lastId = Number(jsonOf(await zookeeper.get('/latest_producer_id_block')).block_end);
 
-    await cluster.start(kraft, migrates);
-    for (const node of nodes) await restartWith(context, node, migrates);
-    await expectCopied(context, zookeeper);
+    await cluster.start(kraft, migrationEnabled);
+    for (const node of nodes) await restartWith(context, node, migrationEnabled);
+    await expectMetadataCopied(context, zookeeper);
     for (const node of nodes) {
       await cluster.stop(node, 'clean');
       const isRefused = await refusesToStart(cluster, node, inKraftMode);
       expect('MIG-024', isRefused, `broker ${node} refuses to start in KRaft mode`).equals(false).orStop();
       const { isr } = await eventualIsr(client, topic, nodes);
       expect('MIG-024', isr, `ISR when broker ${node} runs in KRaft mode`, 'cluster-state')
-        .equals(sorted(nodes))
+        .equals(sortedIds(nodes))
         .orStop();
     }
     // `client.topicId` would answer from its cache.
     const version = client.version('Metadata', 12);
-    const shown = topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic);
+    const shown = topicNamed(
+      await client.call('Metadata', version, metadataRequest(version, [topic])),
+      topic,
+    );
     expect('MIG-007', shown?.topicId, 'topic id in KRaft mode').equals(topicId).orStop();
     expect('MIG-007', await retentionOf(context, topic), 'retention.ms in KRaft mode').equals(retentionMs);
-    const read = valuesOf(await readUpTo(client, topic, 3n));
+    const read = recordValues(await readUpTo(client, topic, 3n));
     expect('MIG-007', read, 'records in KRaft mode').equals(producer.acknowledged);
     const next = Number((await askForProducerId(client)).producerId);
     expect(
@@ -84,7 +87,7 @@ export default defineCase({
       `the producer id ${next} is above the last one of ZooKeeper, ${lastId}`,
     ).equals(true);
 
-    await restartWith(context, kraft, migratesNoMore);
+    await restartWith(context, kraft, migrationDisabled);
     const late = topicName('late');
     const created = await client.eventually(
       async () => await errorOfCreation(client, late, [nodes]),

@@ -1,11 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import {
-  eventualStored,
+  expectMetadataCopied,
+  migrationEnabled,
+  readMigrationState,
+  restartWith,
+} from '../../testkit/admin/migration.ts';
+import {
+  eventualStateZnode,
+  readStateZnode,
   type StoredPartition,
   statePath,
-  storedPartition,
 } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than a take-over takes. */
@@ -33,27 +38,27 @@ export default defineCase({
     await client.createTopic(topic, { replicas: nodes });
 
     const [missing, ...others] = controllers as [number, number, number];
-    for (const controller of others) await cluster.start(controller, migrates);
-    for (const node of nodes) await restartWith(context, node, migrates);
+    for (const controller of others) await cluster.start(controller, migrationEnabled);
+    for (const node of nodes) await restartWith(context, node, migrationEnabled);
     await client.sleep(settledAfterMs);
-    const { kraftEpoch } = await migrationIn(zookeeper);
+    const { kraftEpoch } = await readMigrationState(zookeeper);
     expect('MIG-002', kraftEpoch, 'kraftControllerEpoch while a controller is missing').equals(-1);
-    await cluster.start(missing, migrates);
-    const copied = await expectCopied(context, zookeeper);
+    await cluster.start(missing, migrationEnabled);
+    const copied = await expectMetadataCopied(context, zookeeper);
     const active = copied.controller;
     expect('MIG-002', controllers.includes(active?.brokerId ?? -1), 'a KRaft controller has taken over')
       .equals(true)
       .orStop();
 
-    const before = (await storedPartition(zookeeper, topic))!;
+    const before = (await readStateZnode(zookeeper, topic))!;
     const outdated = { controller_epoch: 0, leader: -1, version: 1, leader_epoch: 0, isr: [] };
     await zookeeper.change({ set: statePath(topic), data: JSON.stringify(outdated) });
     await cluster.stop(active!.brokerId, 'kill');
-    const next = await expectCopied(context, zookeeper, copied.kraftEpoch);
+    const next = await expectMetadataCopied(context, zookeeper, copied.kraftEpoch);
     expect('MIG-005', next.kraftEpoch > copied.kraftEpoch, 'kraftControllerEpoch has increased').equals(true);
     expect('MIG-005', next.controller?.epoch, 'controller epoch').equals(active!.epoch + 1);
     const isCurrent = ({ leaderEpoch }: StoredPartition): boolean => leaderEpoch >= before.leaderEpoch;
-    const after = await eventualStored(both, topic, 0, isCurrent);
+    const after = await eventualStateZnode(both, topic, 0, isCurrent);
     const isRepaired = after !== undefined && isCurrent(after);
     expect('MIG-013', isRepaired, 'the earlier leader epoch is restored in ZooKeeper').equals(true);
   },

@@ -7,7 +7,7 @@
 
 import { asList } from '../../driver/client/destinations.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { statePath } from '../../testkit/cluster/zk-topics.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -44,11 +44,11 @@ export async function storedPartitions(zookeeper: ZooKeeper): Promise<Partitions
       found[`${topic}/${number}`] = {
         topicId: String(assignment.topic_id),
         replicas,
-        adding: sorted(listOf('adding_replicas', number)),
-        removing: sorted(listOf('removing_replicas', number)),
+        adding: sortedIds(listOf('adding_replicas', number)),
+        removing: sortedIds(listOf('removing_replicas', number)),
         leader: Number(state.leader ?? replicas[0]),
         leaderEpoch: Number(state.leader_epoch ?? 0),
-        isr: sorted(state.isr ?? replicas),
+        isr: sortedIds(state.isr ?? replicas),
         isRecovering: state.leader_recovery_state === 1,
       };
     }
@@ -57,7 +57,7 @@ export async function storedPartitions(zookeeper: ZooKeeper): Promise<Partitions
 }
 
 /** Creates the znode and its parents, or replaces its data. */
-export async function put(zookeeper: ZooKeeper, path: string, json: Tree): Promise<void> {
+export async function putZnode(zookeeper: ZooKeeper, path: string, json: Tree): Promise<void> {
   const names = path.split('/');
   for (let depth = 2; depth < names.length; depth++)
     await zookeeper.tryChange({ create: names.slice(0, depth).join('/') });
@@ -81,20 +81,20 @@ export async function putTopic(
 ): Promise<void> {
   const byNumber = (field: 'replicas' | 'adding' | 'removing'): Tree =>
     Object.fromEntries(partitions.flatMap((one, number) => (one[field] ? [[number, one[field]]] : [])));
-  await put(zookeeper, `${topicsPath}/${topic}`, {
+  await putZnode(zookeeper, `${topicsPath}/${topic}`, {
     version: 3,
     topic_id: uuidOf(topic),
     partitions: byNumber('replicas'),
     adding_replicas: byNumber('adding'),
     removing_replicas: byNumber('removing'),
   });
-  await put(zookeeper, `/config/topics/${topic}`, settings({}));
+  await putZnode(zookeeper, `/config/topics/${topic}`, settingsZnode({}));
   for (const [
     number,
     { replicas, leader, leaderEpoch = 0, isr = replicas, isRecovering },
   ] of partitions.entries()) {
     if (leader === undefined) continue;
-    await put(zookeeper, statePath(topic, number), {
+    await putZnode(zookeeper, statePath(topic, number), {
       version: 1,
       controller_epoch: 1,
       leader,
@@ -109,14 +109,14 @@ export const removeTopic = async (zookeeper: ZooKeeper, topic: string): Promise<
   await removeAll(zookeeper, `${topicsPath}/${topic}`);
 
 /** The znode of the settings, quotas or credentials of an entity. */
-export const settings = (config: Readonly<Record<string, string>>): Tree => ({ version: 1, config });
+export const settingsZnode = (config: Readonly<Record<string, string>>): Tree => ({ version: 1, config });
 
 /** A SCRAM credential in the settings of a user. */
-export const credential = (iterations: number): string =>
+export const storedCredential = (iterations: number): string =>
   `salt=c2FsdA==,stored_key=c3RvcmVk,server_key=c2VydmVy,iterations=${iterations}`;
 
 /** The znode of a resource that these users may read. */
-export const readers = (...users: readonly string[]): Tree => ({
+export const readAclZnode = (...users: readonly string[]): Tree => ({
   version: 1,
   acls: users.map((user) => ({
     principal: `User:${user}`,
@@ -126,7 +126,7 @@ export const readers = (...users: readonly string[]): Tree => ({
   })),
 });
 
-export const token = (tokenId: string, expiryTimestamp: number): Tree => ({
+export const tokenZnode = (tokenId: string, expiryTimestamp: number): Tree => ({
   version: 3,
   owner: 'User%3Aann',
   tokenRequester: 'User%3Abob',

@@ -2,10 +2,15 @@ import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts'
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
+import {
+  expectMetadataCopied,
+  migrationEnabled,
+  readMigrationState,
+  restartWith,
+} from '../../testkit/admin/migration.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
 import { eventualIsr } from '../../testkit/cluster/replicas.ts';
-import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfCreation, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -38,7 +43,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
 
-    await cluster.start(kraft, migrates);
+    await cluster.start(kraft, migrationEnabled);
     const broker = await FakeBroker.open(context, 71);
     const registered = await client.eventually(
       async () => await broker.register('first'),
@@ -65,13 +70,13 @@ export default defineCase({
       'NOT_CONTROLLER',
     );
 
-    await restartWith(context, first, migrates);
+    await restartWith(context, first, migrationEnabled);
     await client.sleep(settledAfterMs);
-    const early = await migrationIn(zookeeper);
+    const early = await readMigrationState(zookeeper);
     expect('MIG-003', early.kraftEpoch, 'kraftControllerEpoch while a broker is missing').equals(-1);
 
-    for (const node of cluster.nodes.slice(1)) await restartWith(context, node, migrates);
-    const copied = await expectCopied(context, zookeeper);
+    for (const node of cluster.nodes.slice(1)) await restartWith(context, node, migrationEnabled);
+    const copied = await expectMetadataCopied(context, zookeeper);
     const claimed = copied.controller;
     expect('MIG-005', claimed?.brokerId, 'controller in ZooKeeper').equals(kraft).orStop();
     expect('MIG-005', claimed!.znode.ephemeralOwner, 'session that owns /controller').equals(0n);
@@ -87,10 +92,10 @@ export default defineCase({
     expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode')
       .isError('NONE')
       .orStop();
-    const stored = await eventualStored(both, later, 0, ({ isr }) => isr.length === 2);
+    const stored = await eventualStateZnode(both, later, 0, ({ isr }) => isr.length === 2);
     expect('MIG-010', stored?.isr, 'ISR of the new topic in ZooKeeper').equals([first, second]);
     const { offset } = await client.eventually(
-      async () => await migrationIn(zookeeper),
+      async () => await readMigrationState(zookeeper),
       (now) => now.offset > copied.offset,
     );
     expect('MIG-012', offset > copied.offset, 'the offset in /migration has moved').equals(true);

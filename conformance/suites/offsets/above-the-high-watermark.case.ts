@@ -3,11 +3,11 @@ import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/client/data-requests.ts';
 import { preparation } from '../../driver/waits.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 /** The replica id of a consumer. */
 const consumer = -1;
@@ -29,10 +29,10 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const follower = await joinCluster(context);
-    await createOn(context, topic, [node, follower.id]);
+    await createOnBrokers(context, topic, [node, follower.id]);
     const now = await wallClock(client);
     for (const timestamp of [now - 2n, now - 1n, now])
-      await client.store(topic, 0, timed([timestamp]), { acks: 1 });
+      await client.store(topic, 0, batchWithTimestamps([timestamp]), { acks: 1 });
     await fetchAsFollower(context, follower, { node, topic, offset: 2n });
     const listed = async (replicaId: number, timestamp: bigint, currentLeaderEpoch = -1) => {
       const body = listOffsetsBody(7, { topic, partition: 0, timestamp, currentLeaderEpoch });

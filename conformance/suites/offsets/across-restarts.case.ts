@@ -2,13 +2,13 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
+  batchWithTimestamps,
   endOfEpoch,
   knownLeaderEpochOf,
   offsetSpec,
-  timed,
   untilServed,
 } from '../../testkit/records/list-offsets.ts';
 import { expectEndOfSkippedEpoch } from './skipped-epoch.ts';
@@ -42,7 +42,7 @@ export default defineCase({
     const now = await wallClock(client);
     const version = client.version('OffsetForLeaderEpoch', 4);
     const node = await client.leaderOf(topic);
-    await client.store(topic, 0, timed([now - 90n, now - 50n, now - 70n], { codec: 'gzip' }));
+    await client.store(topic, 0, batchWithTimestamps([now - 90n, now - 50n, now - 70n], { codec: 'gzip' }));
     for (const round of [1, 2]) {
       await cluster.restart(node, round === 1 ? 'clean' : 'kill');
       await untilServed(client, topic);
@@ -68,7 +68,7 @@ export default defineCase({
       ).equals([1n, now - 50n]);
     }
     // Nothing was appended between the restarts, so the epoch that began with the first has no records.
-    await client.store(topic, 0, timed([now - 100n, now - 99n]));
+    await client.store(topic, 0, batchWithTimestamps([now - 100n, now - 99n]));
     const current = await knownLeaderEpochOf(client, topic);
     const starts = [...(await epochsOf(context, topic))];
     const skipped = starts.some(([epoch], at) => at > 0 && epoch > starts[at - 1]![0] + 1);
@@ -76,7 +76,7 @@ export default defineCase({
     for (const [at, [epoch, start]] of starts.entries()) {
       const next = starts[at + 1];
       if (epoch === current || next === undefined) continue;
-      await context.eachExample(sequence(epoch, next[0]), async (asked) => {
+      await context.eachExample(numberRange(epoch, next[0]), async (asked) => {
         const found = await endOfEpoch(client, version, { topic, leaderEpoch: asked });
         const what = `the end of epoch ${asked}; epoch ${epoch} began at ${start}`;
         const expected = { errorCode: NONE, epoch, endOffset: next[1] };

@@ -4,7 +4,7 @@ import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'offsets/after-an-election',
@@ -23,7 +23,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '3' } });
     await untilInSync(client, topic, replicas);
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
 
     // From here on the ISR is below min.insync.replicas, so the high watermark stays where it is (ISR-005).
     await cluster.stop(last, 'clean');
@@ -34,7 +34,9 @@ export default defineCase({
     await cluster.stop(old, 'clean');
     await cluster.start(last);
     await untilLeader(context, topic, [next, last], 'ELE-033');
-    const { baseOffset: epochStartOffset } = await client.store(topic, 0, await aBatch(client), { acks: 1 });
+    const { baseOffset: epochStartOffset } = await client.store(topic, 0, await oneRecordBatch(client), {
+      acks: 1,
+    });
     const { errorCode, highWatermark } = await client.fetch(topic, 0, 0n, { maxWaitMs: 0 });
     if (errorCode !== NONE || highWatermark >= epochStartOffset)
       untestable('the high watermark of the new leader is not below the start of its epoch');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -16,7 +16,7 @@ export default defineCase({
     await client.createTopic(topic);
     const version = Number(axis.version);
     for (const records of [0, 4]) {
-      if (records > 0) await fill(client, topic, { batches: 2, recordsEach: 2 });
+      if (records > 0) await fillPartition(client, topic, { batches: 2, recordsEach: 2 });
       await eachExample(version >= 2 ? [0, 1] : [0], async (isolationLevel) => {
         const fetched = await client.fetch(topic, 0, 0n, { isolationLevel, maxWaitMs: 0 });
         const bound = isolationLevel === 0 ? fetched.highWatermark : fetched.lastStableOffset;

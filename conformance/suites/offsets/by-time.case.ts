@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { type Codec, codecs } from '../../testkit/records/batches.ts';
-import { firstAtOrAfter, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 
 /**
  * The age of each record in seconds, in the order of offsets. Neither batches nor records are in the order of
@@ -32,7 +32,7 @@ export default defineCase({
     const now = await wallClock(client);
     const batches = agesS.map((ages) => ages.map((age) => now - BigInt(age) * 1_000n));
     for (const timestamps of batches)
-      await client.store(topic, 0, timed(timestamps, { codec: axis.codec as Codec }));
+      await client.store(topic, 0, batchWithTimestamps(timestamps, { codec: axis.codec as Codec }));
     const all = batches.flat();
     const targets = new Set([
       0n,

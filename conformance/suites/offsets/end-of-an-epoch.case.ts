@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, knownLeaderEpochOf } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
     const version = Number(axis.version);
     const epoch = await knownLeaderEpochOf(client, topic);
     for (const records of [0, 3]) {
-      if (records > 0) await fill(client, topic, { batches: 1, recordsEach: records });
+      if (records > 0) await fillPartition(client, topic, { batches: 1, recordsEach: records });
       expect(
         'OLE-003',
         await endOfEpoch(client, version, { topic, leaderEpoch: epoch }),

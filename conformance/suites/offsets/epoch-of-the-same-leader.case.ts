@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     const replicas = cluster.nodes.slice(0, 2);
     const topic = topicName();
     await client.createTopic(topic, { replicas });
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const placed = await partitionState(client, topic);
     if (placed.replicas.length !== 2) untestable('Metadata does not show the replicas that were assigned');
     const before = await untilInSync(client, topic, replicas);
@@ -46,7 +46,7 @@ export default defineCase({
     });
     const latest = await client.listOffset(topic, 0, offsetSpec.latest);
     expect('LOF-009', latest.leaderEpoch, 'leader epoch of the latest offset', 'detail').equals(current);
-    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 1 });
     const { leaderEpoch: epoch } = before;
     expect('OLE-001', await endOf(epoch), 'end of the former epoch').equals({
       errorCode: NONE,

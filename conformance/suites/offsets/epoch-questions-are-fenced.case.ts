@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, knownLeaderEpochOf } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const leaderEpoch = await knownLeaderEpochOf(client, topic);
     await eachExample([-1, leaderEpoch], async (currentLeaderEpoch) => {

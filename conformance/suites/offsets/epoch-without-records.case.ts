@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
 import { expectEndOfSkippedEpoch } from './skipped-epoch.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    await fill(client, topic, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const absent = await absentBroker(context);
     const endOf = async (leaderEpoch: number, currentLeaderEpoch: number) =>
       await client.eventually(

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { offsetSpec, timed, untilServed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/epochs-of-records',
@@ -21,7 +21,7 @@ export default defineCase({
     for (const round of [0n, 1n, 2n]) {
       if (round > 0n) await cluster.restart(await client.leaderOf(topic), 'clean');
       await untilServed(client, topic);
-      await client.store(topic, 0, timed([first + 2n * round, first + 2n * round + 1n]));
+      await client.store(topic, 0, batchWithTimestamps([first + 2n * round, first + 2n * round + 1n]));
     }
     const epochs = (await client.fetchAll(topic, 0)).flatMap(({ records, partitionLeaderEpoch }) =>
       records.map(() => partitionLeaderEpoch),

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/largest-timestamp-deleted',
@@ -19,8 +19,8 @@ export default defineCase({
     const version = versionAt(client, 'ListOffsets', axis.version, 7);
     const now = await wallClock(client);
     const timestamps = [now - 9_000n, now, now - 5_000n, now - 3_000n, now - 4_000n];
-    await client.store(topic, 0, timed(timestamps.slice(0, 3)));
-    await client.store(topic, 0, timed(timestamps.slice(3)));
+    await client.store(topic, 0, batchWithTimestamps(timestamps.slice(0, 3)));
+    await client.store(topic, 0, batchWithTimestamps(timestamps.slice(3)));
     for (const [start, newestLeft] of [
       [2n, 3],
       [4n, 4],

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { type Codec, codecs } from '../../testkit/records/batches.ts';
-import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 /**
  * One batch for each step: the ages of its records in seconds, and then the offset of the first record with
@@ -44,7 +44,7 @@ export default defineCase({
     const all: bigint[] = [];
     for (const { agesS, largestAt } of steps) {
       const timestamps = agesS.map((age) => now - BigInt(age) * 1_000n);
-      await client.store(topic, 0, timed(timestamps, { codec: axis.codec as Codec }));
+      await client.store(topic, 0, batchWithTimestamps(timestamps, { codec: axis.codec as Codec }));
       all.push(...timestamps);
       await ask(largestAt, all[Number(largestAt)]!, `with ${all.length} records`);
     }

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { firstAtOrAfter, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/log-append-time',
@@ -16,7 +16,7 @@ export default defineCase({
     const version = versionAt(client, 'ListOffsets', axis.version);
     const claimed = (await wallClock(client)) - 3_600_000n;
     for (let i = 0; i < 3; i++) {
-      await client.store(topic, 0, timed([claimed, claimed - 5_000n, claimed + 5_000n]));
+      await client.store(topic, 0, batchWithTimestamps([claimed, claimed - 5_000n, claimed + 5_000n]));
       await client.sleep(20);
     }
     // VAL-008 covers which timestamps the broker stores; this case compares with the stored ones.

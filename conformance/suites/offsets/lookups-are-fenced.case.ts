@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { knownLeaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -19,7 +19,7 @@ export default defineCase({
     const ask = (timestamp: bigint, currentLeaderEpoch: number) =>
       client.listOffset(topic, 0, timestamp, { version, currentLeaderEpoch });
     for (const records of [0, 2]) {
-      if (records > 0) await fill(client, topic, { batches: 1, recordsEach: records });
+      if (records > 0) await fillPartition(client, topic, { batches: 1, recordsEach: records });
       await eachExample([-1, epoch], async (accepted) => {
         const latest = await ask(offsetSpec.latest, accepted);
         expect(

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { listMany, timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps, listOffsetsOfPartitions } from '../../testkit/records/list-offsets.ts';
 
 /** The first version that supports each special timestamp. Other negative timestamps are never valid. */
 const since: readonly (readonly [bigint, number])[] = [
@@ -37,14 +37,14 @@ export default defineCase({
     const { others } = await createWithOneLeader(context, topic, 2);
     const version = Number(axis.version);
     const now = await wallClock(client);
-    await client.store(topic, 0, timed([now]));
-    await client.store(topic, others[0]!, timed([now - 1n, now]));
+    await client.store(topic, 0, batchWithTimestamps([now]));
+    await client.store(topic, others[0]!, batchWithTimestamps([now - 1n, now]));
     await context.eachExample(since, async ([timestamp, first]) => {
       const wanted = [
         { topic, partition: 0, timestamp: -1n },
         { topic, partition: others[0]!, timestamp },
       ];
-      const response = listMany(client, version, wanted);
+      const response = listOffsetsOfPartitions(client, version, wanted);
       const [good, named] = await (version < first
         ? invalidRequest('LOF-006', 'ListOffsets', response)
         : response);

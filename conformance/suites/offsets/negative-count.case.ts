@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'offsets/negative-count',
@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const name = topicName();
     await client.createTopic(name);
-    await fill(client, name, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, name, { batches: 1, recordsEach: 2 });
     const partitions = [{ partitionIndex: 0, timestamp: -1n, maxNumOffsets: Number(axis.count) }];
     const body = await client.call('ListOffsets', 0, { replicaId: -1, topics: [{ name, partitions }] });
     const [topic] = body.topics;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../../testkit/records/fetches.ts';
-import { listMany } from '../../testkit/records/list-offsets.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
+import { listOffsetsOfPartitions } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/not-there',
@@ -12,7 +12,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName, eachExample }) {
     const topic = topicName();
     await client.createTopic(topic);
-    if (client.versions('Produce')) await fill(client, topic, { batches: 1, recordsEach: 2 });
+    if (client.versions('Produce')) await fillPartition(client, topic, { batches: 1, recordsEach: 2 });
     const missing = topicName('missing');
     await eachExample([-1n, 0n], async (timestamp) => {
       const wanted = [
@@ -21,7 +21,11 @@ export default defineCase({
         { topic, partition: 1_000, timestamp },
         { topic, partition: -1, timestamp },
       ];
-      const [noTopic, good, noPartition, negative] = await listMany(client, Number(axis.version), wanted);
+      const [noTopic, good, noPartition, negative] = await listOffsetsOfPartitions(
+        client,
+        Number(axis.version),
+        wanted,
+      );
       for (const [what, row] of [
         ['a topic that does not exist', noTopic],
         ['a partition above the last', noPartition],

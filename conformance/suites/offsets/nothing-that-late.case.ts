@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { timed } from '../../testkit/records/list-offsets.ts';
+import { batchWithTimestamps } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/nothing-that-late',
@@ -32,7 +32,7 @@ export default defineCase({
     };
     await ask(0n, 'for time 0 in an empty log');
     await ask(now, 'for now in an empty log');
-    await client.store(topic, 0, timed([now - 20n, now - 10n]));
+    await client.store(topic, 0, batchWithTimestamps([now - 20n, now - 10n]));
     const last = await client.listOffset(topic, 0, now - 10n, { version });
     if (last.offset !== 1n) untestable('the broker does not find the last record by its time (LOF-003)');
     await ask(now - 9n, 'one millisecond after the last record');

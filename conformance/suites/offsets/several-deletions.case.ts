@@ -2,12 +2,12 @@ import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/erro
 import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
-  entriesOf,
-  filledTopics,
+  createFilledTopics,
   hasRetriable,
   type Layout,
   type Place,
-  resultsFor,
+  requestTopicsFor,
+  resultsForPartition,
 } from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
@@ -26,15 +26,15 @@ export default defineCase({
     // its end, and must stay as it is.
     const { client, expect } = context;
     const version = client.version('DeleteRecords');
-    await context.eachExample(await filledTopics(context), async (places) => {
-      const topics = entriesOf(places, layout, (place) => ({ offset: offsetOf(place) }));
+    await context.eachExample(await createFilledTopics(context), async (places) => {
+      const topics = requestTopicsFor(places, layout, (place) => ({ offset: offsetOf(place) }));
       const answer = await client.eventually(
         async () => await client.call('DeleteRecords', version, { topics, timeoutMs: 15_000 }),
         (one) => !hasRetriable(places, layout, one.topics),
       );
       await context.eachExample(places, async (place) => {
         const [code, start] = isRefused(place) ? [OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
-        const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
+        const codes = resultsForPartition(place, layout, answer.topics).map(({ errorCode }) => errorCode);
         expect('DRC-009', codes, `error codes of ${place.label}`, 'error').equals([code]);
         const { offset } = await client.eventually(
           async () => await client.listOffset(place.topic, place.partition, offsetSpec.earliest),

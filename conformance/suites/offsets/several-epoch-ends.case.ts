@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import {
-  entriesOf,
-  filledTopics,
+  createFilledTopics,
   hasRetriable,
   type Layout,
   type Place,
-  resultsFor,
+  requestTopicsFor,
+  resultsForPartition,
 } from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'topic', list: 'partitions', number: 'partition' };
@@ -22,14 +22,14 @@ export default defineCase({
     // Send one OffsetForLeaderEpoch for all partitions of a leader. Each has a different number of records
     // (`count`), so a result that belongs to another partition is noticed.
     const { client, expect, axis } = context;
-    await context.eachExample(await filledTopics(context), async (places) => {
+    await context.eachExample(await createFilledTopics(context), async (places) => {
       const epochs = new Map<Place, number>();
       for (const place of places) {
         const look = async () => await partitionState(client, place.topic, { partition: place.partition });
         epochs.set(place, (await client.eventually(look, ({ leader }) => leader >= 0)).leaderEpoch);
         if (epochs.get(place)! < 0) context.untestable('Metadata has no leader epoch');
       }
-      const topics = entriesOf(places, layout, (place) => ({
+      const topics = requestTopicsFor(places, layout, (place) => ({
         currentLeaderEpoch: -1,
         leaderEpoch: epochs.get(place)!,
       }));
@@ -39,7 +39,7 @@ export default defineCase({
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {
-        const found = resultsFor(place, layout, answer.topics).map(({ errorCode, endOffset }) => [
+        const found = resultsForPartition(place, layout, answer.topics).map(({ errorCode, endOffset }) => [
           errorCode,
           endOffset,
         ]);

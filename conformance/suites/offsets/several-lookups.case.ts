@@ -3,12 +3,12 @@ import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
-  entriesOf,
-  filledTopics,
+  createFilledTopics,
   hasRetriable,
   type Layout,
   type Place,
-  resultsFor,
+  requestTopicsFor,
+  resultsForPartition,
 } from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
@@ -27,8 +27,8 @@ export default defineCase({
     const { client, expect, axis } = context;
     const version = versionAt(client, 'ListOffsets', axis.version);
     const body = listOffsetsBody(version, { topic: '', partition: 0, timestamp: offsetSpec.latest });
-    await context.eachExample(await filledTopics(context), async (places) => {
-      const topics = entriesOf(places, layout, (place) => ({
+    await context.eachExample(await createFilledTopics(context), async (places) => {
+      const topics = requestTopicsFor(places, layout, (place) => ({
         timestamp: asksForStart(place) ? offsetSpec.earliest : offsetSpec.latest,
       }));
       const answer = await client.eventually(
@@ -36,7 +36,7 @@ export default defineCase({
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {
-        const found = resultsFor(place, layout, answer.topics).map(({ errorCode, offset }) => [
+        const found = resultsForPartition(place, layout, answer.topics).map(({ errorCode, offset }) => [
           errorCode,
           offset,
         ]);

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -31,7 +31,7 @@ export default defineCase({
       ]);
     };
     await compare('with 0 records');
-    await fill(client, topic, { batches: 1, recordsEach: 3 });
+    await fillPartition(client, topic, { batches: 1, recordsEach: 3 });
     await compare('with 3 records');
     if (client.versions('DeleteRecords') && (await deleteRecords(client, topic, 2n)).errorCode === NONE)
       await compare('after DeleteRecords');

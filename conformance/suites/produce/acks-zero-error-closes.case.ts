@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
       expect('PRD-001.2', reply, `the connection after acks=0 with a wrong ${what}`).isClosed();
       if (reply.kind === 'closed') evidence('closed');
     });
-    expect('PRD-001', await endOffset(client, topic), 'log end offset').equals(0n);
+    expect('PRD-001', await readEndOffset(client, topic), 'log end offset').equals(0n);
 
     const connection = await client.connect();
     const partitionData = [0, 1_000].map((index) => ({ index, records: good }));

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -32,7 +32,7 @@ export default defineCase({
       async () => await client.fetch(topic, 0, 0n),
       ({ highWatermark }) => highWatermark >= 3n,
     );
-    const end = await endOffset(client, topic);
+    const end = await readEndOffset(client, topic);
     expect('PRD-001.3', end, 'log end offset after three Produce requests with acks=0', 'records').equals(3n);
     evidence('appended', Number(end));
   },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 
 const unknownPartition = 9_999;
@@ -60,7 +60,7 @@ export default defineCase({
         async ([partition, end]) => {
           expect(
             'PRD-008.2',
-            await endOffset(client, topic, partition),
+            await readEndOffset(client, topic, partition),
             `log end offset of partition ${partition}`,
             'records',
           ).equals(end);
@@ -71,14 +71,14 @@ export default defineCase({
 
     const unknown = version >= 13 ? { topicId: 'S6fzKX5hQ0eYdGkzcnV0dw' } : { name: topicName('missing') };
     const topicData = [unknown, named].map((name) => ({ ...name, partitionData: partitionData.slice(0, 1) }));
-    const before = await endOffset(client, topic);
+    const before = await readEndOffset(client, topic);
     const leader = await client.connect(await client.leaderOf(topic));
     const { responses } = await leader.call('Produce', version, { ...body, topicData });
     const results = responses.flatMap(({ partitionResponses }) => partitionResponses);
     expect('PRD-008.1', results.length, 'results for an unknown and a known topic').equals(2);
     expect(
       'PRD-008.2',
-      await endOffset(client, topic),
+      await readEndOffset(client, topic),
       'log end offset of the known topic',
       'records',
     ).equals(before + 2n);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { ensureInternalTopic, offsetsTopic } from '../../testkit/cluster/offsets-topic.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -16,10 +16,10 @@ export default defineCase({
     // A tombstone with an unknown key version, which is harmless if the broker wrongly accepts it.
     const harmless = { key: Uint8Array.of(0x7f, 0xff), value: null, timestamp: await wallClock(client) };
     const bytes = batch([harmless]);
-    const before = await endOffset(client, internal);
-    const result = await invalidRequest('PRD-015', 'Produce', client.produce(internal, 0, bytes));
+    const before = await readEndOffset(client, offsetsTopic);
+    const result = await invalidRequest('PRD-015', 'Produce', client.produce(offsetsTopic, 0, bytes));
     expect('PRD-015', result.errorCode, 'error code').isError('INVALID_TOPIC_EXCEPTION');
-    expect('PRD-015', await endOffset(client, internal), 'log end offset').equals(before);
+    expect('PRD-015', await readEndOffset(client, offsetsTopic), 'log end offset').equals(before);
     await client.expectAlive();
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -25,7 +25,7 @@ export default defineCase({
       expect('PRD-029', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
       expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`, 'time').equals(-1n);
     });
-    expect('PRD-002', await endOffset(client, topic), 'log end offset').equals(0n);
+    expect('PRD-002', await readEndOffset(client, topic), 'log end offset').equals(0n);
 
     const { topicId: otherId } = await client.createTopic(other);
     if ((await client.leaderOf(other)) === (await client.leaderOf(topic))) {

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { valuesOf } from '../../testkit/cluster/replicas.ts';
-import { entriesOf, filledTopics, type Layout, resultsFor } from '../../testkit/records/several-topics.ts';
+import { recordValues } from '../../testkit/cluster/replicas.ts';
+import {
+  createFilledTopics,
+  type Layout,
+  requestTopicsFor,
+  resultsForPartition,
+} from '../../testkit/records/several-topics.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -17,13 +22,13 @@ export default defineCase({
     const topic = version >= 13 ? 'topicId' : 'name';
     const asked: Layout = { topic, list: 'partitionData', number: 'index' };
     const answered: Layout = { ...asked, list: 'partitionResponses' };
-    await context.eachExample(await filledTopics(context), async (places) => {
-      const topicData = entriesOf(places, asked, ({ bytes }) => ({ records: bytes }));
+    await context.eachExample(await createFilledTopics(context), async (places) => {
+      const topicData = requestTopicsFor(places, asked, ({ bytes }) => ({ records: bytes }));
       const body = { transactionalId: null, acks: -1, timeoutMs: 15_000, topicData };
       const { responses } = await client.call('Produce', version, body);
       const after = context.recentExchanges();
       await context.eachExample(places, async (place) => {
-        const results = resultsFor(place, answered, responses);
+        const results = resultsForPartition(place, answered, responses);
         expect('PRD-008.1', results.length, `results for ${place.label}`).equals(1).orStop();
         const { errorCode, baseOffset } = results[0]!;
         expect
@@ -31,9 +36,9 @@ export default defineCase({
           .isError('NONE')
           .orStop();
         expect('PRD-007.1', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
-        const stored = valuesOf(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
+        const stored = recordValues(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
         expect('PRD-007.1', stored, `records of ${place.label} from the base offset on`, 'records').equals(
-          valuesOf(parseBatches(place.bytes)),
+          recordValues(parseBatches(place.bytes)),
         );
       });
     });

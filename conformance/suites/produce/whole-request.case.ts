@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, records } from '../../testkit/records/batches.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 
@@ -52,8 +52,8 @@ export default defineCase({
     const now = await wallClock(client);
     const sound = batch(records(1, now));
     const ends = async (): Promise<[bigint, bigint]> => [
-      await endOffset(client, topic, 0),
-      await endOffset(client, topic, 1),
+      await readEndOffset(client, topic, 0),
+      await readEndOffset(client, topic, 1),
     ];
     await eachExample(
       Object.entries(rows(now)),

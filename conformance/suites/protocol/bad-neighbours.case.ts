@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload } from '../../testkit/cluster/raw-requests.ts';
+import { joinFrame, validPayload } from '../../testkit/cluster/raw-requests.ts';
 import { traceRequest } from '../../wire/trace.ts';
 
 /** By API, its first array, and the last version in which the length of an array has a sign. */
@@ -19,7 +19,7 @@ const arrays = [
 const lengths = [-2, -(2 ** 31), 1_000];
 
 function withLength(api: string, version: number, array: string, length: number): Uint8Array {
-  const payload = Uint8Array.from(plainPayload(api, version));
+  const payload = Uint8Array.from(validPayload(api, version));
   const { offset } = traceRequest(api, version, payload).nodes.find(({ path }) => path === array)!;
   new DataView(payload.buffer).setInt32(offset, length);
   return payload;
@@ -41,8 +41,8 @@ export default defineCase({
       const noise = Uint8Array.from({ length: 1 + random(200) }, () => random(256));
       // Random bytes after a valid length, so that they reach the parser; every third time the length is
       // random too.
-      await bad.sendBytes(i % 3 === 0 ? noise : bytesOf([0, 0, 0, noise.length], noise));
-      if (i % 4 === 0) await bad.sendBytes(bytesOf([0, 0, 1, 0], plainPayload('Metadata', 0)));
+      await bad.sendBytes(i % 3 === 0 ? noise : joinFrame([0, 0, 0, noise.length], noise));
+      if (i % 4 === 0) await bad.sendBytes(joinFrame([0, 0, 1, 0], validPayload('Metadata', 0)));
       if (i % 2 === 0) await bad.close();
       const reply = await healthy.tryRequest('ApiVersions', 0, {});
       expect('WIRE-013', reply, `response while ${i + 1} other connections sent invalid bytes`)

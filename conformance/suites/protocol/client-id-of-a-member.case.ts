@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
 import { beyondAscii, compareIds } from './unusual-ids.ts';
 
 export default defineCase({
@@ -27,7 +27,7 @@ export default defineCase({
       await member.join();
       await rejoinIfGroupDeleted(client, member);
       checks.succeeds('JoinGroup', member.joined.errorCode);
-      checks.succeeds('SyncGroup', (await member.sync({ [member.id]: bytes('a') })).errorCode);
+      checks.succeeds('SyncGroup', (await member.sync({ [member.id]: encodeText('a') })).errorCode);
       checks.succeeds('Heartbeat', await member.heartbeat());
       if (client.versions('DescribeGroups'))
         checks.succeeds('DescribeGroups', (await group.describe()).errorCode);

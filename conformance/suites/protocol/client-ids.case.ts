@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { joinFrame, sendOnNewConnection, validPayload } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
 /** The bytes of each client id in the request header, with its 16-bit length. */
@@ -24,9 +24,9 @@ export default defineCase({
     // Send ApiVersions with an unusual client id. A null, empty or non-ASCII one must be answered; for the
     // others the broker may also close the connection, but must not hang.
     const version = Number(axis.version);
-    const usual = plainPayload('ApiVersions', version, { clientId: '' });
-    const payload = bytesOf(usual.slice(0, 8), ids[String(axis.clientId)]!, usual.slice(10));
-    const reply = await sendAlone(client, payload);
+    const usual = validPayload('ApiVersions', version, { clientId: '' });
+    const payload = joinFrame(usual.slice(0, 8), ids[String(axis.clientId)]!, usual.slice(10));
+    const reply = await sendOnNewConnection(client, payload);
     if (['null', 'empty', 'not ASCII'].includes(String(axis.clientId))) {
       expect('WIRE-010.1', reply, `response to a client id that is ${axis.clientId}`).isAnswer();
       if (reply.kind === 'frame')

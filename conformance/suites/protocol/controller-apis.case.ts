@@ -1,6 +1,6 @@
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
-import { bytesOf, clientId, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { clientId, joinFrame, sendOnNewConnection } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
 
 const names = [
@@ -33,8 +33,8 @@ export default defineCase({
     expect('WIRE-017', entry, `entry of ${axis.api} in ApiVersions`).isAbsent();
 
     const header = { correlationId: 7, clientId, apiKey: key, apiVersion: 0, headerVersion: 2 };
-    const payload = bytesOf(encodeRequest('Metadata', 0, { topics: [] }, header), new Uint8Array(60));
-    if (expect('WIRE-017', await sendAlone(client, payload), String(axis.api)).isClosed().passed)
+    const payload = joinFrame(encodeRequest('Metadata', 0, { topics: [] }, header), new Uint8Array(60));
+    if (expect('WIRE-017', await sendOnNewConnection(client, payload), String(axis.api)).isClosed().passed)
       evidence('closed');
     await client.expectAlive();
   },

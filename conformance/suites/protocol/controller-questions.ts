@@ -3,23 +3,25 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { type ControllerConnection, metadataTopic } from '../../testkit/cluster/controllers.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { inVersion, type Question, valuesAt } from './response-fields.ts';
+import { expectFieldsInVersion, fieldValues, type Question } from './response-fields.ts';
 
 /** The body of a DescribeQuorum request. */
-export const metadataLog = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
+export const describeQuorumBody = {
+  topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }],
+};
 
 /** Host and port that the leader gives for itself in DescribeQuorum. */
 export async function addressOf(leader: ControllerConnection): Promise<[host: Value[], port: Value[]]> {
-  const nodes = valuesAt(await leader.request('DescribeQuorum', metadataLog), 'nodes') as Tree[];
+  const nodes = fieldValues(await leader.request('DescribeQuorum', describeQuorumBody), 'nodes') as Tree[];
   const own = { nodes: nodes.filter((node) => node?.nodeId === leader.node) };
-  return [valuesAt(own, 'nodes.listeners.host'), valuesAt(own, 'nodes.listeners.port')];
+  return [fieldValues(own, 'nodes.listeners.host'), fieldValues(own, 'nodes.listeners.port')];
 }
 
 /**
  * Sends `question.body` in the controller's newest version, checks `question.expected`, and returns the
  * response.
  */
-export async function askController(
+export async function expectControllerAnswer(
   context: CaseContext,
   requirement: RequirementId,
   [controller, api]: readonly [Pick<ControllerConnection, 'request' | 'version'>, string],
@@ -28,5 +30,8 @@ export async function askController(
   const via = {
     request: async (_api: string, _version: number, body: Tree) => await controller.request(api, body),
   };
-  return await inVersion(context, requirement, [api, controller.version(api)], { ...question, via });
+  return await expectFieldsInVersion(context, requirement, [api, controller.version(api)], {
+    ...question,
+    via,
+  });
 }

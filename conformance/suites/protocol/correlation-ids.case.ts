@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { fittingHeaderText } from '../../driver/responses/framing.ts';
-import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
+import { sendOnNewConnection, validPayload } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
 export default defineCase({
@@ -19,8 +19,8 @@ export default defineCase({
     const api = String(axis.api);
     const correlationId = Number(axis.correlationId);
     const range = client.versions(api) ?? { min: 0, max: client.version(api) };
-    await eachExample(sequence(range.min, range.max + 1), async (version) => {
-      const reply = await sendAlone(client, plainPayload(api, version, { correlationId }));
+    await eachExample(numberRange(range.min, range.max + 1), async (version) => {
+      const reply = await sendOnNewConnection(client, validPayload(api, version, { correlationId }));
       expect('WIRE-004.1', reply, `${api} v${version}`).isAnswer();
       if (reply.kind !== 'frame') return;
       const sent = new DataView(reply.frame.buffer, reply.frame.byteOffset).getInt32(0);

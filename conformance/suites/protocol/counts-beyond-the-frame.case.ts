@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   bodyStart,
-  bytesOf,
   expectMalformed,
-  plainPayload,
-  sendAlone,
+  joinFrame,
+  sendOnNewConnection,
+  validPayload,
 } from '../../testkit/cluster/raw-requests.ts';
 
 /** Array lengths as an int32 (classic), and as the varint of length + 1 (compact). */
@@ -26,12 +26,12 @@ export default defineCase({
     // broker must reject the request and keep serving others.
     const version = Number(axis.version);
     const flexible = version >= 9;
-    const whole = plainPayload('Metadata', version);
+    const whole = validPayload('Metadata', version);
     const start = bodyStart('Metadata', version);
     const count = counts[String(axis.count)]![flexible ? 'compact' : 'classic'];
-    const reply = await sendAlone(
+    const reply = await sendOnNewConnection(
       client,
-      bytesOf(whole.slice(0, start), count, whole.slice(start + (flexible ? 1 : 4))),
+      joinFrame(whole.slice(0, start), count, whole.slice(start + (flexible ? 1 : 4))),
     );
     if (expectMalformed(expect, 'WIRE-016', reply, `topics counted as ${axis.count}`)) evidence('refused');
     expect('WIRE-013', await client.tryRequest('ApiVersions', 0, {}), 'another connection').isAnswer();

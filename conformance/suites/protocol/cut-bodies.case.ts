@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { isRefusal, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { isRefusal, sendOnNewConnection, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/cut-bodies',
@@ -24,8 +24,8 @@ export default defineCase({
     const range = client.versions(api) ?? { min: 0, max: client.version(api) };
     // The last byte of a flexible body is its count of tagged fields, else a part of the last field.
     await eachExample([Math.max(range.min, api === 'Produce' ? 3 : 0), range.max], async (version) => {
-      const whole = plainPayload(api, version);
-      const reply = await sendAlone(client, whole.slice(0, -1));
+      const whole = validPayload(api, version);
+      const reply = await sendOnNewConnection(client, whole.slice(0, -1));
       const about = `${api} v${version} without its last byte`;
       expect('WIRE-015', reply, about).holds(
         isRefusal,
@@ -33,7 +33,7 @@ export default defineCase({
       );
       expect('WIRE-006', reply, about).isClosed();
     });
-    const cutHeader = await sendAlone(client, plainPayload(api, range.max).slice(0, 12));
+    const cutHeader = await sendOnNewConnection(client, validPayload(api, range.max).slice(0, 12));
     expect('WIRE-015', cutHeader, `${api} that ends inside its client id`).holds(
       isRefusal,
       'a closed connection, or a response with an error code',

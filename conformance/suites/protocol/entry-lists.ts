@@ -9,7 +9,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Requester } from '../../driver/client/client.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
-import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
+import { atLeaderOf, describeLogDirs } from '../../testkit/admin/log-dirs.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
@@ -458,7 +458,9 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
       const { client, untestable } = context;
       const topic = name('t');
       const [first, , third] = await threePartitions(context, topic);
-      const directories = await describe(await atLeaderOf(client, topic), [{ topic, partitions: [first] }]);
+      const directories = await describeLogDirs(await atLeaderOf(client, topic), [
+        { topic, partitions: [first] },
+      ]);
       const own =
         directories.find(({ replicas }) => replicas.length > 0) ??
         untestable('DescribeLogDirs does not list the partition');

@@ -2,8 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { runnerClientId } from '../../driver/client/ids.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
-import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
+import { encodeSubscription, encodeText } from '../../testkit/groups/classic-requests.ts';
+import { expectFields, expectFieldsInVersion, inEachVersion, onlyValues } from './response-fields.ts';
 
 const instanceId = 'instance-1';
 
@@ -15,7 +15,7 @@ export default defineCase({
 
   async run(context) {
     // Take one static member through JoinGroup, SyncGroup, DescribeGroups and LeaveGroup, and check the
-    // fields of each response. A path stands for its values in all entries; `only` lists the permitted
+    // fields of each response. A path stands for its values in all entries; `onlyValues` lists the permitted
     // values.
     const { client, untestable } = context;
     const group = await findGroup(context);
@@ -23,17 +23,17 @@ export default defineCase({
     const joined = await member.join();
     if (joined.errorCode !== NONE) untestable('a static member cannot join (GRP-017)');
     expectFields(context, 'RSP-003', ['JoinGroup', client.version('JoinGroup')], joined, {
-      protocolType: only('consumer', null),
-      protocolName: only('range', null),
+      protocolType: onlyValues('consumer', null),
+      protocolName: onlyValues('range', null),
       skipAssignment: [false],
       'members.memberId': [member.id],
       'members.groupInstanceId': [instanceId],
-      'members.metadata': [subscription('ktck')],
+      'members.metadata': [encodeSubscription('ktck')],
     });
-    const synced = await member.sync({ [member.id]: bytes('a') });
+    const synced = await member.sync({ [member.id]: encodeText('a') });
     expectFields(context, 'RSP-003', ['SyncGroup', client.version('SyncGroup')], synced, {
-      protocolType: only('consumer', null),
-      protocolName: only('range', null),
+      protocolType: onlyValues('consumer', null),
+      protocolName: onlyValues('range', null),
     });
 
     const body = { groups: [group.id] };
@@ -51,7 +51,7 @@ export default defineCase({
     const described = await group.describe();
     const leaving = { groupId: group.id, members: [{ memberId: member.id, groupInstanceId: instanceId }] };
     const leaveGroup = ['LeaveGroup', client.version('LeaveGroup')] as const;
-    const left = await inVersion(context, 'RSP-001', leaveGroup, {
+    const left = await expectFieldsInVersion(context, 'RSP-001', leaveGroup, {
       isOnce: true,
       body: leaving,
       expected: { 'members.memberId': [member.id], 'members.groupInstanceId': [instanceId] },
@@ -64,8 +64,8 @@ export default defineCase({
       describeGroups,
       { groups: [described] },
       {
-        'groups.members.clientId': only(runnerClientId, ''),
-        'groups.members.groupInstanceId': only(instanceId, '', null),
+        'groups.members.clientId': onlyValues(runnerClientId, ''),
+        'groups.members.groupInstanceId': onlyValues(instanceId, '', null),
       },
     );
     expectFields(

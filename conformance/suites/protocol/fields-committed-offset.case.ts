@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { type Expected, inEachVersion, inVersion } from './response-fields.ts';
+import { type Expected, expectFieldsInVersion, inEachVersion } from './response-fields.ts';
 
 /** From version 8 on the same fields are inside `groups`. */
 const inBothForms = (expected: Expected): Expected =>
@@ -48,7 +48,7 @@ export default defineCase({
       }),
     });
     if (client.versions('OffsetDelete'))
-      await inVersion(context, 'RSP-001', ['OffsetDelete', 0], {
+      await expectFieldsInVersion(context, 'RSP-001', ['OffsetDelete', 0], {
         isOnce: true,
         body: { groupId, topics: [{ name: topic, partitions: [{ partitionIndex: 1 }] }] },
         expected: { 'topics.name': [topic], 'topics.partitions.partitionIndex': [1] },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import { inEachVersion, onlyValues } from './response-fields.ts';
 
 const unknown = 0;
 /** One configuration of each type that topics have, with the number of that type. */
@@ -26,7 +26,7 @@ export default defineCase({
       await inEachVersion(context, 'RSP-025', 'DescribeConfigs', {
         from: 3,
         body: { resources: [{ resourceType: 2, resourceName: topic, configurationKeys: [name] }] },
-        expected: { 'results.configs.configType': only(type, unknown) },
+        expected: { 'results.configs.configType': onlyValues(type, unknown) },
       });
     });
   },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, untilStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
-import { inVersion } from './response-fields.ts';
+import { expectFieldsInVersion } from './response-fields.ts';
 
 const brokerId = 901;
 
@@ -21,12 +21,17 @@ export default defineCase({
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     // The other replica is on no broker, so that nobody can take over.
-    await createAssigned({ client, zookeeper }, topic, [[brokerId, 999]]);
-    await untilStored({ client, zookeeper }, topic, 0);
-    await inVersion(context, 'RSP-010', ['ControlledShutdown', client.version('ControlledShutdown')], {
-      isOnce: true,
-      body: { brokerId, brokerEpoch: fake.epoch },
-      expected: { 'remainingPartitions.topicName': [topic], 'remainingPartitions.partitionIndex': [0] },
-    });
+    await createTopicByZnode({ client, zookeeper }, topic, [[brokerId, 999]]);
+    await untilStateZnode({ client, zookeeper }, topic, 0);
+    await expectFieldsInVersion(
+      context,
+      'RSP-010',
+      ['ControlledShutdown', client.version('ControlledShutdown')],
+      {
+        isOnce: true,
+        body: { brokerId, brokerEpoch: fake.epoch },
+        expected: { 'remainingPartitions.topicName': [topic], 'remainingPartitions.partitionIndex': [0] },
+      },
+    );
   },
 });

@@ -1,7 +1,7 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectFields, only, valuesAt } from './response-fields.ts';
+import { expectFields, fieldValues, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-created-topic',
@@ -19,14 +19,14 @@ export default defineCase({
     const configs = [{ name: 'retention.ms', value: '123456789' }];
     const topics = [{ name, numPartitions: 3, replicationFactor: 1, configs }];
     const created = await client.call('CreateTopics', version, { topics, timeoutMs: 30_000 });
-    if (valuesAt(created, 'topics.errorCode')[0] !== 0)
+    if (fieldValues(created, 'topics.errorCode')[0] !== 0)
       untestable('the subject creates no topic with one replica');
     const resources = [{ resourceType: 2, resourceName: name, configurationKeys: null }];
     const described = await client.eventually(
       async () => await client.call('DescribeConfigs', { resources }),
       (answer) => answer.results[0]?.errorCode !== UNKNOWN_TOPIC_OR_PARTITION,
     );
-    const own = (valuesAt(created, 'topics.configs') as (Tree | null)[]).filter(
+    const own = (fieldValues(created, 'topics.configs') as (Tree | null)[]).filter(
       (row) => row?.name === 'retention.ms',
     );
     const listed = created.topics[0]!.configs?.map((row) => row.name) ?? [];
@@ -47,15 +47,15 @@ export default defineCase({
       subject,
       { topics: [{ configs: own }] },
       {
-        'topics.configs.configSource': only(asDescribed.configSource!),
-        'topics.configs.readOnly': only(asDescribed.readOnly),
-        'topics.configs.isSensitive': only(asDescribed.isSensitive),
+        'topics.configs.configSource': onlyValues(asDescribed.configSource!),
+        'topics.configs.readOnly': onlyValues(asDescribed.readOnly),
+        'topics.configs.isSensitive': onlyValues(asDescribed.isSensitive),
       },
     );
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],
       'topics.replicationFactor': [context.client.replicationFactor],
-      'topics.configs.name': valuesAt(described, 'results.configs.name'),
+      'topics.configs.name': fieldValues(described, 'results.configs.name'),
     });
     expectFields(
       context,

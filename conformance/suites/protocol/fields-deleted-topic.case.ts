@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { inVersion, only } from './response-fields.ts';
+import { expectFieldsInVersion, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-deleted-topic',
@@ -12,17 +12,17 @@ export default defineCase({
     const version = Number(axis.version);
     const [name, other] = [topicName('by-name'), topicName('by-id')];
     await client.createTopic(name);
-    await inVersion(context, 'RSP-001', ['DeleteTopics', version], {
+    await expectFieldsInVersion(context, 'RSP-001', ['DeleteTopics', version], {
       isOnce: true,
       body: { topicNames: [name], topics: [{ name }], timeoutMs: 30_000 },
       expected: { 'responses.name': [name] },
     });
     if (version < 6) return;
     const { topicId } = await client.createTopic(other);
-    await inVersion(context, 'RSP-001', ['DeleteTopics', version], {
+    await expectFieldsInVersion(context, 'RSP-001', ['DeleteTopics', version], {
       isOnce: true,
       body: { topics: [{ name: null, topicId }], timeoutMs: 30_000 },
-      expected: { 'responses.topicId': [topicId], 'responses.name': only(other, null) },
+      expected: { 'responses.topicId': [topicId], 'responses.name': onlyValues(other, null) },
     });
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { expectFields, only } from './response-fields.ts';
+import { expectFields, onlyValues } from './response-fields.ts';
 
 const internalTopics = ['__consumer_offsets', '__transaction_state'];
 
@@ -21,6 +21,6 @@ export default defineCase({
     const metadata = ['Metadata', client.version('Metadata', 9)] as const;
     const all = await client.call(...metadata, { topics: null });
     const topics = all.topics.filter(({ name }) => internalTopics.includes(name ?? ''));
-    expectFields(context, 'RSP-029', metadata, { topics }, { 'topics.isInternal': only(true) });
+    expectFields(context, 'RSP-029', metadata, { topics }, { 'topics.isInternal': onlyValues(true) });
   },
 });

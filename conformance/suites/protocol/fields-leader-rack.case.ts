@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { expectFields, only } from './response-fields.ts';
+import { expectFields, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-leader-rack',
@@ -19,7 +19,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [leader, follower] });
     const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const rack = brokers.find(({ nodeId }) => nodeId === leader)?.rack ?? null;
-    const expected = { 'nodeEndpoints.rack': only(rack) };
+    const expected = { 'nodeEndpoints.rack': onlyValues(rack) };
 
     const connection = await client.connect(follower);
     const partitionData = [{ index: 0, records: batch(records(1, await wallClock(client))) }];

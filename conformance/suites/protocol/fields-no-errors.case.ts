@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { inapplicable } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import { inEachVersion, onlyValues } from './response-fields.ts';
 
 const timeoutMs = 30_000;
 /** The first version with an error code, for the APIs that began without one. */
@@ -57,7 +57,7 @@ export default defineCase({
     });
     if (created.topics[0]?.errorCode !== NONE) await client.createTopic(name);
     const [body, ...paths] = questions[api]!(name);
-    const expected = Object.fromEntries(paths.map((path) => [path, only(0)]));
+    const expected = Object.fromEntries(paths.map((path) => [path, onlyValues(0)]));
     if (client.version(api) < (firstWithCode[api] ?? 0))
       inapplicable(`the subject offers ${api} only in versions without an error code`);
     await inEachVersion(context, 'RSP-002', api, { body, expected });

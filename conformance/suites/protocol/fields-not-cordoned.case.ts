@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { expectFields, only } from './response-fields.ts';
+import { expectFields, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-not-cordoned',
@@ -15,6 +15,12 @@ export default defineCase({
     const leader = await client.connect(await client.leaderOf(topic));
     const { results } = await leader.call(...newest, { topics: [{ topic, partitions: [0] }] });
     const withReplica = results.filter(({ topics }) => topics.some(({ name }) => name === topic));
-    expectFields(context, 'RSP-030', newest, { results: withReplica }, { 'results.isCordoned': only(false) });
+    expectFields(
+      context,
+      'RSP-030',
+      newest,
+      { results: withReplica },
+      { 'results.isCordoned': onlyValues(false) },
+    );
   },
 });

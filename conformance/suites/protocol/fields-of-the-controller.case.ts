@@ -1,8 +1,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
-import { askController, metadataLog } from './controller-questions.ts';
+import {
+  createOnBrokers,
+  FakeBroker,
+  fakeBrokerConfig,
+  unusedBrokerId,
+} from '../../testkit/peers/fake-broker.ts';
+import { describeQuorumBody, expectControllerAnswer } from './controller-questions.ts';
 import { expectFields } from './response-fields.ts';
 
 export default defineCase({
@@ -16,13 +21,13 @@ export default defineCase({
     // A fake broker that leads a partition sends a heartbeat and shrinks the ISR. The controller's responses
     // must say that it has caught up, name the partition, and show it as recovered.
     const { client, cluster, topicName } = context;
-    const leader = await FakeBroker.join(context, unusedId(context));
+    const leader = await FakeBroker.join(context, unusedBrokerId(context));
     const topic = topicName();
-    const { leaderEpoch } = await createOn(context, topic, [leader.id, cluster.nodes[0]!]);
+    const { leaderEpoch } = await createOnBrokers(context, topic, [leader.id, cluster.nodes[0]!]);
     const topicId = await client.topicId(topic);
     const controller = await ControllerConnection.open(context, cluster.controllers[0]!);
-    await askController(context, 'RSP-010', [controller, 'DescribeQuorum'], {
-      body: metadataLog,
+    await expectControllerAnswer(context, 'RSP-010', [controller, 'DescribeQuorum'], {
+      body: describeQuorumBody,
       expected: { errorCode: [NONE] },
     });
     const heartbeat = ['BrokerHeartbeat', controller.version('BrokerHeartbeat')] as const;
@@ -37,7 +42,7 @@ export default defineCase({
       newIsr: [leader.id],
       newIsrWithEpochs: [{ brokerId: leader.id, brokerEpoch: leader.epoch }],
     };
-    const answer = await askController(context, 'RSP-010', [controller, 'AlterPartition'], {
+    const answer = await expectControllerAnswer(context, 'RSP-010', [controller, 'AlterPartition'], {
       isOnce: true,
       body: { brokerId: leader.id, brokerEpoch: leader.epoch, topics: [{ topicId, partitions: [change] }] },
       expected: { 'topics.topicId': [topicId], 'topics.partitions.partitionIndex': [0] },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { inEachVersion, near, only } from './response-fields.ts';
+import { inEachVersion, nearTime, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-open-transaction',
@@ -33,13 +33,13 @@ export default defineCase({
       },
     });
     const startTime = 'transactionStates.transactionStartTimeMs';
-    const recent = near(Number(await wallClock(client)));
+    const recent = nearTime(Number(await wallClock(client)));
     await inEachVersion(context, 'RSP-028', 'DescribeTransactions', {
       body,
       expected: {
         [startTime]: {
           because: `${recent.because}, or -1`,
-          holds: (times) => recent.holds(times) || only(-1n).holds(times),
+          holds: (times) => recent.holds(times) || onlyValues(-1n).holds(times),
         },
       },
     });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import { inEachVersion, onlyValues } from './response-fields.ts';
 
 const omitted = -(2 ** 31);
 
@@ -16,7 +16,7 @@ export default defineCase({
     await inEachVersion(context, 'RSP-019', 'Metadata', {
       from: 8,
       body: { topics: [{ name: topic }] },
-      expected: { ...ofCluster, 'topics.topicAuthorizedOperations': only(omitted) },
+      expected: { ...ofCluster, 'topics.topicAuthorizedOperations': onlyValues(omitted) },
     });
     if (context.client.versions('DescribeCluster'))
       await inEachVersion(context, 'RSP-019', 'DescribeCluster', { body: {}, expected: ofCluster });

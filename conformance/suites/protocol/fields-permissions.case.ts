@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { aclApis, allow, everyAcl } from '../../testkit/security/acls.ts';
-import { inEachVersion, inVersion, only, valuesAt } from './response-fields.ts';
+import { aclApis, allow, everyAclFilter } from '../../testkit/security/acls.ts';
+import { expectFieldsInVersion, fieldValues, inEachVersion, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-permissions',
@@ -18,16 +18,16 @@ export default defineCase({
     await client.createTopic(name);
     const creations = [allow({ principal: `User:${name}` }, 'Read', 'Topic', name)];
     await client.call('CreateAcls', { creations });
-    const filter = { ...everyAcl, resourceNameFilter: name };
+    const filter = { ...everyAclFilter, resourceNameFilter: name };
     await inEachVersion(context, 'RSP-002', 'DescribeAcls', {
       from: 1,
       body: filter,
       expected: { errorCode: [NONE] },
     });
-    await inVersion(context, 'RSP-002', ['DeleteAcls', client.version('DeleteAcls')], {
+    await expectFieldsInVersion(context, 'RSP-002', ['DeleteAcls', client.version('DeleteAcls')], {
       isOnce: true,
       body: { filters: [filter] },
-      expected: { 'filterResults.matchingAcls.errorCode': only(NONE) },
+      expected: { 'filterResults.matchingAcls.errorCode': onlyValues(NONE) },
     });
     if (client.versions('DescribeUserScramCredentials'))
       await inEachVersion(context, 'RSP-002', 'DescribeUserScramCredentials', {
@@ -41,7 +41,7 @@ export default defineCase({
     const metadata = await client.call('Metadata', client.version('Metadata', 9), asked);
     await inEachVersion(context, 'RSP-016', 'DescribeTopicPartitions', {
       body: { topics },
-      expected: { [path]: only(...valuesAt(metadata, path), -(2 ** 31)) },
+      expected: { [path]: onlyValues(...fieldValues(metadata, path), -(2 ** 31)) },
     });
   },
 });

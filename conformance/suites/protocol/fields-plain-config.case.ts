@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { inEachVersion, valuesAt } from './response-fields.ts';
+import { fieldValues, inEachVersion } from './response-fields.ts';
 
 const hasRightFlags = ({ name, value, isSensitive, readOnly }: Tree, canChange: boolean): boolean =>
   !(isSensitive && value !== null) && !(readOnly && canChange && name === 'retention.ms');
@@ -22,7 +22,7 @@ export default defineCase({
     const api = ['IncrementalAlterConfigs', 'AlterConfigs'].find((each) => client.versions(each));
     const resources = [{ ...resource, configs: [{ name: 'retention.ms', value: '123456789' }] }];
     const changed = api && (await client.request(api, client.version(api), { resources }));
-    const canChange = !!changed && valuesAt(changed, 'responses.errorCode')[0] === NONE;
+    const canChange = !!changed && fieldValues(changed, 'responses.errorCode')[0] === NONE;
     await inEachVersion(context, 'RSP-018', 'DescribeConfigs', {
       body: { resources: [{ ...resource, configurationKeys: null }] },
       expected: {

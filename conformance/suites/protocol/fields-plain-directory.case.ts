@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import { inEachVersion, onlyValues } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-plain-directory',
@@ -15,9 +15,9 @@ export default defineCase({
     await inEachVersion(context, 'RSP-017', 'DescribeLogDirs', {
       body: { topics: [{ topic, partitions: [0] }] },
       expected: {
-        'results.isCordoned': only(false),
-        'results.topics.partitions.isFutureKey': only(false),
-        'results.topics.partitions.offsetLag': only(0n),
+        'results.isCordoned': onlyValues(false),
+        'results.topics.partitions.isFutureKey': onlyValues(false),
+        'results.topics.partitions.offsetLag': onlyValues(0n),
       },
     });
   },

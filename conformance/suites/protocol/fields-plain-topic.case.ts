@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import { inEachVersion, onlyValues } from './response-fields.ts';
 
 const onlineReplicas = { 'topics.partitions.offlineReplicas': [] };
 const replicaLists = {
   Metadata: onlineReplicas,
   DescribeTopicPartitions: {
     ...onlineReplicas,
-    'topics.partitions.eligibleLeaderReplicas': only(null),
-    'topics.partitions.lastKnownElr': only(null),
+    'topics.partitions.eligibleLeaderReplicas': onlyValues(null),
+    'topics.partitions.lastKnownElr': onlyValues(null),
   },
 };
 

@@ -1,9 +1,9 @@
 import { FENCED_LEADER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
-import { followersOf, patient } from '../../testkit/peers/voters.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import { followersOf, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { addressOf, askController } from './controller-questions.ts';
+import { addressOf, expectControllerAnswer } from './controller-questions.ts';
 import { type Expected, expectFields } from './response-fields.ts';
 
 /** Requests of a voter from epoch 0, which is before every election. They are refused and change nothing. */
@@ -25,12 +25,12 @@ export default defineCase({
   checks: ['RSP-010', 'RSP-011'],
   since: '3.9',
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
 
   async run(context) {
     // Send the quorum leader requests with an old epoch. Each refusal must name the partition, the leader,
     // its epoch and its address.
-    const quorum = await untilLed(context);
+    const quorum = await untilQuorumLeader(context);
     const { leader, epoch } = quorum;
     const [sender] = followersOf(context, quorum);
     const controller = await ControllerConnection.open(context, leader);
@@ -41,7 +41,10 @@ export default defineCase({
       'nodeEndpoints.port': port,
     };
     const check = async (api: string, body: Tree, names: Expected, leadership: Expected): Promise<void> => {
-      const answer = await askController(context, 'RSP-010', [controller, api], { body, expected: names });
+      const answer = await expectControllerAnswer(context, 'RSP-010', [controller, api], {
+        body,
+        expected: names,
+      });
       expectFields(context, 'RSP-011', [api, controller.version(api)], answer, leadership);
     };
 

@@ -4,14 +4,14 @@ import {
   ControllerConnection,
   metadataFetch,
   metadataTopic,
-  untilLed,
+  untilQuorumLeader,
 } from '../../testkit/cluster/controllers.ts';
-import { unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
-import { patient } from '../../testkit/peers/voters.ts';
+import { unusedBrokerId, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { askController, metadataLog } from './controller-questions.ts';
-import { expectFields, near, valuesAt } from './response-fields.ts';
+import { describeQuorumBody, expectControllerAnswer } from './controller-questions.ts';
+import { expectFields, fieldValues, nearTime } from './response-fields.ts';
 
 const [voters, observers] = ['topics.partitions.currentVoters', 'topics.partitions.observers'];
 
@@ -20,7 +20,7 @@ const withObserver = (answer: Tree, id: number): Tree => ({
   topics: [
     {
       partitions: [
-        { observers: (valuesAt(answer, observers) as Tree[]).filter((row) => row?.replicaId === id) },
+        { observers: (fieldValues(answer, observers) as Tree[]).filter((row) => row?.replicaId === id) },
       ],
     },
   ],
@@ -32,18 +32,18 @@ export default defineCase({
   checks: ['RSP-010', 'RSP-012'],
   since: '3.9',
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
 
   async run(context) {
     // Once the quorum is idle, DescribeQuorum must show the voters and a broker at the high watermark, with
     // recent times. A fake observer that has fetched from offset 0 must appear with that offset and its
     // directory id.
     const { client, cluster, expect } = context;
-    const { leader, epoch } = await untilLed(context);
+    const { leader, epoch } = await untilQuorumLeader(context);
     const controller = await ControllerConnection.open(context, leader);
     const describeQuorum = ['DescribeQuorum', controller.version('DescribeQuorum')] as const;
-    await askController(context, 'RSP-010', [controller, 'DescribeQuorum'], {
-      body: metadataLog,
+    await expectControllerAnswer(context, 'RSP-010', [controller, 'DescribeQuorum'], {
+      body: describeQuorumBody,
       expected: {
         errorCode: [NONE],
         'topics.topicName': [metadataTopic],
@@ -51,27 +51,27 @@ export default defineCase({
       },
     });
 
-    const [id, replicaDirectoryId] = [unusedId(context), uuidOf('observer')];
+    const [id, replicaDirectoryId] = [unusedBrokerId(context), uuidOf('observer')];
     await controller.request(
       'Fetch',
       metadataFetch(id, { currentLeaderEpoch: epoch, replicaDirectoryId }, {}),
     );
     const broker = cluster.nodes[0]!;
     const ends = (answer: Tree): unknown[] => [
-      ...valuesAt(answer, `${voters}.logEndOffset`),
-      ...valuesAt(withObserver(answer, broker), `${observers}.logEndOffset`),
+      ...fieldValues(answer, `${voters}.logEndOffset`),
+      ...fieldValues(withObserver(answer, broker), `${observers}.logEndOffset`),
     ];
     const atRest = (answer: Tree): unknown[] =>
-      [broker, ...cluster.controllers].flatMap(() => valuesAt(answer, 'topics.partitions.highWatermark'));
+      [broker, ...cluster.controllers].flatMap(() => fieldValues(answer, 'topics.partitions.highWatermark'));
     const answer = await client.eventually(
-      async () => await controller.request('DescribeQuorum', metadataLog),
+      async () => await controller.request('DescribeQuorum', describeQuorumBody),
       (tree) => ends(tree).join() === atRest(tree).join(),
     );
     expect('RSP-012', ends(answer), 'log end offsets of the voters and a broker')
       .equals(atRest(answer))
       .orStop();
 
-    const now = near(Number(await wallClock(client)));
+    const now = nearTime(Number(await wallClock(client)));
     expectFields(context, 'RSP-012', describeQuorum, answer, {
       'nodes.nodeId': cluster.controllers,
       [`${voters}.lastFetchTimestamp`]: now,

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
-import { expectFields, only } from './response-fields.ts';
+import { expectFields, onlyValues } from './response-fields.ts';
 
 const instanceId = 'instance-1';
 
@@ -28,8 +28,8 @@ export default defineCase({
       ['DescribeGroups', client.version('DescribeGroups')],
       { groups: [await group.describe()] },
       {
-        'groups.members.clientId': only('second', 'first', ''),
-        'groups.members.groupInstanceId': only(instanceId, '', null),
+        'groups.members.clientId': onlyValues('second', 'first', ''),
+        'groups.members.groupInstanceId': onlyValues(instanceId, '', null),
       },
     );
   },

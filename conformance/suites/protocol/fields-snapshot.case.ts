@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { addressOf, askController } from './controller-questions.ts';
+import { addressOf, expectControllerAnswer } from './controller-questions.ts';
 import { expectFields } from './response-fields.ts';
 
 /** The id of a node that is no voter. */
@@ -22,7 +22,7 @@ export default defineCase({
     // response must repeat the snapshot id and the position, and name the leader.
     const { client, topicName, untestable } = context;
     for (let count = 0; count < topics; count++) await client.createTopic(topicName(String(count)));
-    const { leader, epoch: currentLeaderEpoch } = await untilLed(context);
+    const { leader, epoch: currentLeaderEpoch } = await untilQuorumLeader(context);
     const voter = await FakeVoter.open(context, { id: observer, node: leader });
     const snapshotId = await client.eventually(
       async () => (await voter.fetch({ currentLeaderEpoch, fetchOffset: 0n })).partition.snapshotId as Tree,
@@ -31,7 +31,7 @@ export default defineCase({
     if (!((snapshotId?.endOffset as bigint) > 0n)) untestable('the controller offers no snapshot');
     const partitions = [{ partition: 0, currentLeaderEpoch, snapshotId, position: 10n }];
     const controller = await ControllerConnection.open(context, leader);
-    const answer = await askController(context, 'RSP-010', [controller, 'FetchSnapshot'], {
+    const answer = await expectControllerAnswer(context, 'RSP-010', [controller, 'FetchSnapshot'], {
       body: { replicaId: observer, maxBytes: 100, topics: [{ name: metadataTopic, partitions }] },
       expected: {
         'topics.name': [metadataTopic],

@@ -3,12 +3,12 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
   askForToken,
-  expire,
+  expireToken,
   principalOf,
+  retryWhileTokenUnknown,
   tokenApis,
-  whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
-import { expectFields, inEachVersion, near } from './response-fields.ts';
+import { expectFields, inEachVersion, nearTime } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-token',
@@ -54,9 +54,9 @@ export default defineCase({
         'tokens.renewers.principalName': [renewerName],
       },
     });
-    const expired = await whenKnown(context, () => expire(via, token, 1_000n));
+    const expired = await retryWhileTokenUnknown(context, () => expireToken(via, token, 1_000n));
     expectFields(context, 'RSP-015', ['ExpireDelegationToken', 1], expired, {
-      expiryTimestampMs: near(Number(await wallClock(client))),
+      expiryTimestampMs: nearTime(Number(await wallClock(client))),
     });
   },
 });

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { expectFields, inVersion } from './response-fields.ts';
+import { expectFields, expectFieldsInVersion } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-updated-feature',
@@ -17,7 +17,7 @@ export default defineCase({
     const current = finalizedFeatures.find(({ name }) => name === feature);
     const { maxVersionLevel } = current ?? untestable(`the subject has no feature ${feature}`);
     const featureUpdates = [{ feature, maxVersionLevel: maxVersionLevel!, upgradeType: 1 }];
-    const answer = await inVersion(context, 'RSP-001', ['UpdateFeatures', 1], {
+    const answer = await expectFieldsInVersion(context, 'RSP-001', ['UpdateFeatures', 1], {
       body: { timeoutMs: 30_000, validateOnly: true, featureUpdates },
       expected: { 'results.feature': [feature] },
     });

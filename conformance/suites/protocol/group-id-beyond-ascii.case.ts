@@ -2,12 +2,12 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { requireApis } from '../../testkit/cluster/versions.ts';
 import { Group, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
-import { bytes } from '../../testkit/groups/classic-requests.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { encodeText } from '../../testkit/groups/classic-requests.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { commitOrJoin, fetchStableOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
-import { Consumer, consumerApis, memberId } from '../../testkit/groups/consumer-member.ts';
+import { Consumer, consumerApis, newMemberId } from '../../testkit/groups/consumer-member.ts';
 import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
-import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { openProducer, retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
 import { compareIds, coordinatorOf, type IdChecks } from './unusual-ids.ts';
 
 /** One way to use a group. Its steps run with a plain group id, and then with one outside ASCII. */
@@ -37,7 +37,7 @@ const uses: Readonly<Record<string, Use>> = {
       await member.join();
       await rejoinIfGroupDeleted(client, member);
       checks.succeeds('JoinGroup', member.joined.errorCode);
-      checks.succeeds('SyncGroup', (await member.sync({ [member.id]: bytes('a') })).errorCode);
+      checks.succeeds('SyncGroup', (await member.sync({ [member.id]: encodeText('a') })).errorCode);
       checks.succeeds('Heartbeat', await member.heartbeat());
       checks.succeeds('OffsetCommit', await member.commit(topic, 6n));
       if (client.versions('LeaveGroup')) checks.succeeds('LeaveGroup', await member.leave());
@@ -51,7 +51,7 @@ const uses: Readonly<Record<string, Use>> = {
       await commitAndFetch(context, topic, groupId, checks);
       const connection = await client.connect(await coordinatorOf(context, checks, groupId));
       const options = { topics: [topic] };
-      const member = new Consumer(client, connection, groupId, new Map(), memberId(context, 0), options);
+      const member = new Consumer(client, connection, groupId, new Map(), newMemberId(context, 0), options);
       checks.succeeds('ConsumerGroupHeartbeat', (await member.beat()).errorCode);
       checks.succeeds('ConsumerGroupHeartbeat', await member.leave());
     },
@@ -81,11 +81,13 @@ const uses: Readonly<Record<string, Use>> = {
       const { client } = context;
       await commitAndFetch(context, topic, groupId, checks);
       const producer = await openProducer(context);
-      const added = await settled(client, async () => ({ errorCode: await producer.tryAddOffsets(groupId) }));
+      const added = await retryUntilFinal(client, async () => ({
+        errorCode: await producer.tryAddOffsets(groupId),
+      }));
       checks.succeeds('AddOffsetsToTxn', added.errorCode);
 
-      const request = producer.commitOffsetsRequest({ groupId, topics: offsetsOf(topic, 0, 6n) });
-      const committed = await settled(client, async () => ({
+      const request = producer.commitOffsetsRequest({ groupId, topics: topicsToCommit(topic, 0, 6n) });
+      const committed = await retryUntilFinal(client, async () => ({
         errorCode: errorCodeOf('TxnOffsetCommit', await client.call(...request)),
       }));
       checks.succeeds('TxnOffsetCommit', committed.errorCode);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload, type RawReply } from '../../testkit/cluster/raw-requests.ts';
+import { joinFrame, type RawReply, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/joined-frames',
@@ -9,10 +9,10 @@ export default defineCase({
 
   async run({ client, expect, evidence }) {
     const frames = [1, 2, 3, 4].map((correlationId) => {
-      const payload = plainPayload('ApiVersions', 0, { correlationId });
-      return bytesOf([0, 0, 0, payload.length], payload);
+      const payload = validPayload('ApiVersions', 0, { correlationId });
+      return joinFrame([0, 0, 0, payload.length], payload);
     });
-    const joined = bytesOf(...frames);
+    const joined = joinFrame(...frames);
     const connection = await client.connect();
     await connection.sendBytes(joined.subarray(0, joined.length - 5));
     const replies: RawReply[] = [];

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
   bodyStart,
-  bytesOf,
   clientId,
   expectMalformed,
-  sendAlone,
+  joinFrame,
+  sendOnNewConnection,
 } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
 
@@ -22,10 +22,13 @@ export default defineCase({
     const whole = encodeRequest('Metadata', version, body, { correlationId: 7, clientId });
     // The number of topics, from version 10 on an id of 16 bytes, and the name with its length.
     const tagCount = bodyStart('Metadata', version) + 1 + (version >= 10 ? 16 : 0) + 1 + name.length;
-    const reply = await sendAlone(client, bytesOf(whole.slice(0, tagCount), whole.slice(tagCount + 1)));
+    const reply = await sendOnNewConnection(
+      client,
+      joinFrame(whole.slice(0, tagCount), whole.slice(tagCount + 1)),
+    );
     if (expectMalformed(expect, 'WIRE-008', reply, 'a topic without the number of tagged fields'))
       evidence('refused');
-    const cut = await sendAlone(client, whole.slice(0, -1));
+    const cut = await sendOnNewConnection(client, whole.slice(0, -1));
     expectMalformed(expect, 'WIRE-008', cut, 'a body without the number of tagged fields');
     await client.expectAlive();
   },

@@ -2,10 +2,10 @@ import { defineCase } from '../../case.ts';
 import { inapplicable } from '../../driver/endings.ts';
 import {
   bodyStart,
-  bytesOf,
   expectMalformed,
-  plainPayload,
-  sendAlone,
+  joinFrame,
+  sendOnNewConnection,
+  validPayload,
 } from '../../testkit/cluster/raw-requests.ts';
 import { headerVersion } from '../../wire/request.ts';
 
@@ -33,12 +33,12 @@ export default defineCase({
     if (!range || range.min > until)
       return inapplicable(`the subject offers no version of ${api} whose array must not be null`);
     const version = axis.end === 'lowest' ? range.min : Math.min(range.max, until);
-    const whole = plainPayload(api, version);
+    const whole = validPayload(api, version);
     const start = bodyStart(api, version) + at(version);
     const nothing = headerVersion(api, 'Request', version) === 2 ? [0] : [0xff, 0xff, 0xff, 0xff];
-    const reply = await sendAlone(
+    const reply = await sendOnNewConnection(
       client,
-      bytesOf(whole.slice(0, start), nothing, whole.slice(start + nothing.length)),
+      joinFrame(whole.slice(0, start), nothing, whole.slice(start + nothing.length)),
     );
     if (expectMalformed(expect, 'WIRE-025', reply, `${api} v${version} with null topics`))
       evidence('refused');

@@ -12,7 +12,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Requester } from '../../driver/client/client.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { type Field, messageOf } from '../../wire/schema.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 
@@ -40,18 +40,18 @@ export interface Question {
 }
 
 /** A rule that every value is one of these. It also holds if there is no value. */
-export const only = (...permitted: readonly Value[]): Rule => ({
+export const onlyValues = (...permitted: readonly Value[]): Rule => ({
   because: `only ${permitted.map(String).join(' or ')}`,
   holds: (values) => values.every((value) => permitted.includes(value)),
 });
 
 /** Within an hour of this time, which allows for the clock of another machine. */
-export const near = (wallMs: number): Rule => ({
+export const nearTime = (wallMs: number): Rule => ({
   because: `a time near ${wallMs}`,
   holds: (values) => values.length > 0 && values.every((time) => Math.abs(Number(time) - wallMs) < 3_600_000),
 });
 
-export function valuesAt(tree: Tree, path: string): Value[] {
+export function fieldValues(tree: Tree, path: string): Value[] {
   const step = (values: Value[], key: string): Value[] =>
     values.flatMap((value) =>
       value === null ? [] : (((value as Tree)[key] as Value[] | undefined) ?? [null]),
@@ -68,15 +68,15 @@ export async function inEachVersion(
   const { from = 0, to = Number.POSITIVE_INFINITY } = question;
   const newest = context.client.version(api, to);
   await context.eachExample(
-    sequence(Math.max(from, context.client.versions(api)!.min), newest + 1),
+    numberRange(Math.max(from, context.client.versions(api)!.min), newest + 1),
     async (version) => {
-      await inVersion(context, requirement, [api, version], question);
+      await expectFieldsInVersion(context, requirement, [api, version], question);
     },
   );
 }
 
 /** Sends the request in one version, checks the expected fields, and returns the response. */
-export async function inVersion(
+export async function expectFieldsInVersion(
   context: CaseContext,
   requirement: RequirementId,
   [api, version]: readonly [string, number],
@@ -84,7 +84,8 @@ export async function inVersion(
 ): Promise<Tree> {
   const fitting = fitted(messageOf(`${api}Request`).fields, body, version);
   const rules = rulesFor(api, version, expected);
-  const isExpected = (tree: Tree): boolean => rules.every(([path, rule]) => rule.holds(valuesAt(tree, path)));
+  const isExpected = (tree: Tree): boolean =>
+    rules.every(([path, rule]) => rule.holds(fieldValues(tree, path)));
   const read = () => via.request(api, version, fitting);
   const answer = isOnce ? await read() : await context.client.eventually(read, isExpected, limits);
   expectFields(context, requirement, [api, version], answer, expected);
@@ -100,7 +101,7 @@ export function expectFields(
   expected: Expected,
 ): void {
   const outcomes = rulesFor(api, version, expected).map(([path, { holds, because }]) =>
-    expect(requirement, valuesAt(answer, path), `${path} of ${api} v${version}`).holds(holds, because),
+    expect(requirement, fieldValues(answer, path), `${path} of ${api} v${version}`).holds(holds, because),
   );
   for (const outcome of outcomes) outcome.orStop();
 }

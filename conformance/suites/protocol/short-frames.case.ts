@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { sendOnNewConnection, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/short-frames',
@@ -9,9 +9,9 @@ export default defineCase({
   minEvidence: { closed: 1 },
 
   async run({ client, expect, evidence, axis }) {
-    const sound = plainPayload('ApiVersions', 0);
+    const sound = validPayload('ApiVersions', 0);
     const payload = typeof axis.bytes === 'number' ? sound.slice(0, axis.bytes) : sound.slice(0, 10 + 2);
-    const reply = await sendAlone(client, payload);
+    const reply = await sendOnNewConnection(client, payload);
     if (expect('WIRE-018', reply, `reply to a frame of ${payload.length} bytes`).isClosed().passed)
       evidence('closed');
     expect('WIRE-013', await client.tryRequest('ApiVersions', 0, {}), 'another connection').isAnswer();

@@ -8,9 +8,9 @@ import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
 import type { MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import { commitOrJoin, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
-import { consumerApis, openOnTopic, untilAssigned } from '../../testkit/groups/consumer-member.ts';
+import { consumerApis, openConsumersOnTopic, untilAssigned } from '../../testkit/groups/consumer-member.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
 import { asciiSpellings, compareNames, type KindOfName, textSpellings } from './compare-names.ts';
 
 /** A member joins with the original name. A name is known if `ask` gets no error with it. */
@@ -66,7 +66,7 @@ const kinds: Readonly<Record<string, KindOfName>> = {
       return {
         async write(id, value) {
           const producer = new TransactionalProducer(client, id);
-          const result = await settled(client, async () => await producer.tryInit());
+          const result = await retryUntilFinal(client, async () => await producer.tryInit());
           producer.take(result);
           written.set(id, { producer, value });
           return result.errorCode === NONE;
@@ -74,7 +74,7 @@ const kinds: Readonly<Record<string, KindOfName>> = {
         async read(id) {
           const { producer, value = 0 } = written.get(id) ?? {};
           if (!producer) return 0;
-          const { errorCode } = await settled(client, async () => ({
+          const { errorCode } = await retryUntilFinal(client, async () => ({
             errorCode: await producer.tryAddOne(topic),
           }));
           if (errorCode !== NONE) return 0;
@@ -104,7 +104,7 @@ const kinds: Readonly<Record<string, KindOfName>> = {
     apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
     isOnlyLookedUp: true,
     async open(context) {
-      const [, member] = await openOnTopic(context, 1, 1);
+      const [, member] = await openConsumersOnTopic(context, 1, 1);
       return {
         async write(id) {
           member!.begin(id);

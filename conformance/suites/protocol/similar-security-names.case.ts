@@ -7,18 +7,18 @@ import { defineCase } from '../../case.ts';
 import { type Acl, Acls, aclApis, allow, filterFor } from '../../testkit/security/acls.ts';
 import {
   alterQuotas,
-  byName,
-  component,
   describeQuotas,
+  matchName,
   quotaApis,
-  set,
+  quotaEntry,
+  quotaFilter,
 } from '../../testkit/security/quotas.ts';
 import {
-  alter,
+  alterCredentials,
   credentialApis,
-  describe,
+  credentialUpsertion,
+  describeCredentials,
   offeredScram,
-  upsertion,
 } from '../../testkit/security/scram-credentials.ts';
 import { asciiSpellings, compareNames, type KindOfName, textSpellings } from './compare-names.ts';
 
@@ -50,12 +50,12 @@ const kinds: Readonly<Record<string, KindOfName>> = {
     open: async ({ client }) => ({
       async write(id, value) {
         const codes = await alterQuotas(client, [
-          set({ 'client-id': id }, { producer_byte_rate: value * rateUnit }),
+          quotaEntry({ 'client-id': id }, { producer_byte_rate: value * rateUnit }),
         ]);
         return codes[0]?.[0] === NONE;
       },
       async read(id) {
-        const { entries } = await describeQuotas(client, [component('client-id', byName, id)]);
+        const { entries } = await describeQuotas(client, [quotaFilter('client-id', matchName, id)]);
         return (entries?.[0]?.values[0]?.value ?? 0) / rateUnit;
       },
     }),
@@ -70,11 +70,13 @@ const kinds: Readonly<Record<string, KindOfName>> = {
       const mechanism = await offeredScram(context);
       return {
         async write(user, value) {
-          const codes = await alter(client, [upsertion(user, mechanism, 'secret', leastIterations + value)]);
+          const codes = await alterCredentials(client, [
+            credentialUpsertion(user, mechanism, 'secret', leastIterations + value),
+          ]);
           return codes[user]?.[0] === NONE;
         },
         async read(user) {
-          const { results } = await describe(client, [user]);
+          const { results } = await describeCredentials(client, [user]);
           return (results[0]?.credentialInfos[0]?.iterations ?? leastIterations) - leastIterations;
         },
       };

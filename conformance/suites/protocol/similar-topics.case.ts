@@ -7,7 +7,7 @@ import {
 import { type CaseContext, defineCase } from '../../case.ts';
 import { controllerErrors, leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { createTopics, newTopic } from '../../testkit/admin/topics.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -25,7 +25,7 @@ async function open({ client, expect, noteGap }: CaseContext): Promise<NamedValu
 
   return {
     async write(name, count) {
-      const results = await create(client, client.version('CreateTopics', 7), [aTopic(name)]);
+      const results = await createTopics(client, client.version('CreateTopics', 7), [newTopic(name)]);
       const { errorCode, errorMessage } = results.get(name) ?? {};
       if (controllerErrors.has(errorCode)) mustSucceed('CreateTopics', errorCode);
       // The second topic has an unrelated name, and shows that a read does not create a topic.

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { clientId, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { clientId, sendOnNewConnection } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
 
 const limit = 100_000;
@@ -26,11 +26,11 @@ export default defineCase({
     await eachExample([limit - 1, limit], async (size) => {
       expect(
         'WIRE-002',
-        await sendAlone(client, payloadOf(size, version)),
+        await sendOnNewConnection(client, payloadOf(size, version)),
         `reply to ${size} bytes`,
       ).isAnswer();
     });
-    const over = await sendAlone(client, payloadOf(limit + 1, version));
+    const over = await sendOnNewConnection(client, payloadOf(limit + 1, version));
     expect('WIRE-002', over, `reply to ${limit + 1} bytes`).isClosed();
     await client.expectAlive();
   },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload } from '../../testkit/cluster/raw-requests.ts';
+import { joinFrame, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 const idleMs = 4_000;
 
@@ -12,8 +12,8 @@ export default defineCase({
   minEvidence: { answered: 1, closed: 1 },
 
   async run({ client, expect, evidence, untestable }) {
-    const payload = plainPayload('ApiVersions', 0);
-    const whole = bytesOf([0, 0, 0, payload.length], payload);
+    const payload = validPayload('ApiVersions', 0);
+    const whole = joinFrame([0, 0, 0, payload.length], payload);
     const slow = await client.connect();
     const { monotonicMs } = await client.now();
     await slow.sendBytes(whole.subarray(0, 9));

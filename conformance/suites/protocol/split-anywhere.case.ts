@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload } from '../../testkit/cluster/raw-requests.ts';
+import { joinFrame, validPayload } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/split-anywhere',
@@ -8,8 +8,8 @@ export default defineCase({
   minEvidence: { cuts: 17 },
 
   async run({ client, expect, evidence }) {
-    const payload = plainPayload('ApiVersions', 0);
-    const whole = bytesOf([0, 0, 0, payload.length], payload);
+    const payload = validPayload('ApiVersions', 0);
+    const whole = joinFrame([0, 0, 0, payload.length], payload);
     const connection = await client.connect();
     await connection.sendBytes(whole);
     const usual = await connection.receiveFrame();

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { settled } from '../../testkit/cluster/metadata.ts';
-import { bytesOf, clientId, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { stablePartOfMetadata } from '../../testkit/cluster/metadata.ts';
+import {
+  clientId,
+  joinFrame,
+  type RawReply,
+  sendOnNewConnection,
+} from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 
 export default defineCase({
@@ -15,8 +20,8 @@ export default defineCase({
     const header = { correlationId: 7, clientId };
     const version = Number(axis.version);
     const sound = encodeRequest('Metadata', version, { topics: [{ name }] }, header);
-    const usual = comparable(version, await sendAlone(client, sound));
-    const padded = comparable(version, await sendAlone(client, bytesOf(sound, [1, 2, 3, 4, 5])));
+    const usual = comparable(version, await sendOnNewConnection(client, sound));
+    const padded = comparable(version, await sendOnNewConnection(client, joinFrame(sound, [1, 2, 3, 4, 5])));
     expect('WIRE-009', padded, 'response to a request followed by five bytes', 'other').equals(usual);
     await client.expectAlive();
   },
@@ -26,5 +31,5 @@ export default defineCase({
 function comparable(version: number, reply: RawReply): unknown {
   if (reply.kind !== 'frame') return reply.kind;
   const { header, body, end } = decodeResponse('Metadata', version, reply.frame);
-  return { header, body: settled(body), rest: reply.frame.length - end };
+  return { header, body: stablePartOfMetadata(body), rest: reply.frame.length - end };
 }

@@ -1,6 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { endedWith, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  finalErrorOfEndTxn,
+  retryUntilFinal,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { compareIds, coordinatorOf } from './unusual-ids.ts';
 
 export default defineCase({
@@ -17,15 +21,17 @@ export default defineCase({
     await compareIds(context, 'WIRE-027', 'transactional id', async (id, checks) => {
       await coordinatorOf(context, checks, id, 'transaction');
       const producer = new TransactionalProducer(client, id);
-      const initialized = await settled(client, async () => await producer.tryInit());
+      const initialized = await retryUntilFinal(client, async () => await producer.tryInit());
       checks.succeeds('InitProducerId', initialized.errorCode);
       producer.take(initialized);
 
-      const added = await settled(client, async () => ({ errorCode: await producer.tryAddOne(topic) }));
+      const added = await retryUntilFinal(client, async () => ({
+        errorCode: await producer.tryAddOne(topic),
+      }));
       checks.succeeds('AddPartitionsToTxn', added.errorCode);
-      const written = await settled(client, async () => await producer.tryWrite(topic, 'a'));
+      const written = await retryUntilFinal(client, async () => await producer.tryWrite(topic, 'a'));
       checks.succeeds('Produce', written.errorCode);
-      checks.succeeds('EndTxn', await endedWith(client, producer, true));
+      checks.succeeds('EndTxn', await finalErrorOfEndTxn(client, producer, true));
     });
   },
 });

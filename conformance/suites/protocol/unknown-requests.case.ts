@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { clientId, isRefusal, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { clientId, isRefusal, sendOnNewConnection } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
 
 const lies: Readonly<Record<string, { apiKey?: number; apiVersion?: number }>> = {
@@ -22,7 +22,7 @@ export default defineCase({
   async run({ client, expect, evidence, axis }) {
     const headerVersion = Number(axis.header);
     const lie = { correlationId: 7, clientId, headerVersion, ...lies[String(axis.request)] };
-    const reply = await sendAlone(client, encodeRequest('Metadata', 0, { topics: [] }, lie));
+    const reply = await sendOnNewConnection(client, encodeRequest('Metadata', 0, { topics: [] }, lie));
     const definite = expect('WIRE-015', reply, String(axis.request));
     if (definite.holds(isRefusal, 'a closed connection, or a response with an error code').passed)
       evidence('refused');

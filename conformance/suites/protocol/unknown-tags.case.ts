@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client/client.ts';
-import { settled } from '../../testkit/cluster/metadata.ts';
+import { stablePartOfMetadata } from '../../testkit/cluster/metadata.ts';
 
 const tags = [
   { tag: 9_999, data: Uint8Array.of(0xaa, 0xbb, 0xcc) },
@@ -20,7 +20,7 @@ export default defineCase({
     await client.createTopic(name);
     const body = { topics: [{ name }], allowAutoTopicCreation: false };
     const nested = { ...body, topics: [{ name, unknownTags: tags }] };
-    const usual = settled(await client.request('Metadata', version, body));
+    const usual = stablePartOfMetadata(await client.request('Metadata', version, body));
     await eachExample(
       [
         ['header', body, { header: tags }],
@@ -36,4 +36,4 @@ export default defineCase({
 });
 
 /** The response without the fields that may differ between two requests. */
-const said = (reply: Reply): unknown => (reply.kind === 'answer' ? settled(reply.body) : reply);
+const said = (reply: Reply): unknown => (reply.kind === 'answer' ? stablePartOfMetadata(reply.body) : reply);

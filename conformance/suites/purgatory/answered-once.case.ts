@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/client/data-requests.ts';
 import { expectFrame } from '../../testkit/records/replies.ts';
-import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
 const rounds = 25;
@@ -24,7 +24,7 @@ export default defineCase({
     let produceMs = 0;
     let wasCompleted = false;
     for (let offset = 0n; offset < BigInt(rounds); offset++) {
-      const records = await aBatch(client);
+      const records = await oneRecordBatch(client);
       // On a slow broker the append needs a longer wait to come before the timeout.
       const maxWaitMs = waitMs + Number(offset % 3n) * produceMs;
       const fetchId = await sendFetch(client, connection, { topic, offset, maxWaitMs });

@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { createForOneNode } from '../../testkit/cluster/one-leader.ts';
-import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs, requireWaitingFetch } from '../../testkit/records/waiting-fetch.ts';
+import {
+  longWaitMs,
+  oneRecordBatch,
+  patienceMs,
+  requireWaitingFetch,
+} from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/any-of-several-partitions',
@@ -23,10 +28,10 @@ export default defineCase({
     await connection.send(
       'Fetch',
       version,
-      fetchMany(version, { name: topic, id: '' }, partitions, { maxWaitMs: longWaitMs }),
+      fetchRequestFor(version, { name: topic, id: '' }, partitions, { maxWaitMs: longWaitMs }),
     );
     await requireWaitingFetch(context, connection, topic, node);
-    await client.store(topic, partition, await aBatch(client));
+    await client.store(topic, partition, await oneRecordBatch(client));
     const reply = await connection.receive(patienceMs);
     const response = expectResponse<'Fetch'>(
       expect,
@@ -34,7 +39,7 @@ export default defineCase({
       reply,
       `Fetch after an append to partition ${partition}`,
     );
-    const filled = [...partitionsOf(response)]
+    const filled = [...fetchedPartitions(response)]
       .filter(([, { records }]) => records?.length)
       .map(([index]) => index);
     expect('PURG-006', filled, 'partitions with records', 'records').equals([partition]);

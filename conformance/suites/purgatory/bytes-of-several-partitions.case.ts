@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { createForOneNode } from '../../testkit/cluster/one-leader.ts';
-import { fetchMany, offsetsIn, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor, offsetsInPartition } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs, requireWaitingFetch } from '../../testkit/records/waiting-fetch.ts';
+import {
+  longWaitMs,
+  oneRecordBatch,
+  patienceMs,
+  requireWaitingFetch,
+} from '../../testkit/records/waiting-fetch.ts';
 
 const valueBytes = 1_000;
 
@@ -16,11 +21,14 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     const { node, partitions } = await createForOneNode(context, topic, 3);
-    const bytes = await aBatch(client, new Uint8Array(valueBytes));
+    const bytes = await oneRecordBatch(client, new Uint8Array(valueBytes));
     const version = client.version('Fetch', 12);
     const minBytes = partitions.length * bytes.length;
     const asked = partitions.map((index) => ({ index, offset: 0n }));
-    const body = fetchMany(version, { name: topic, id: '' }, asked, { maxWaitMs: longWaitMs, minBytes });
+    const body = fetchRequestFor(version, { name: topic, id: '' }, asked, {
+      maxWaitMs: longWaitMs,
+      minBytes,
+    });
     const connection = await client.connect(node);
     await connection.send('Fetch', version, body);
     await requireWaitingFetch(context, connection, topic, node);
@@ -28,7 +36,7 @@ export default defineCase({
 
     const reply = await connection.receive(patienceMs);
     const response = expectResponse<'Fetch'>(expect, 'FET-021', reply, 'reply at exactly min_bytes in total');
-    const served = [...partitionsOf(response).values()].flatMap(offsetsIn);
+    const served = [...fetchedPartitions(response).values()].flatMap(offsetsInPartition);
     expect('FET-007.1', served.length, 'records in the response', { trigger: 'fault' }).atLeast(
       partitions.length,
     );

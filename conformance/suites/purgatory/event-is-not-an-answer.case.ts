@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/client/data-requests.ts';
-import { offsetsOf } from '../../testkit/records/fetches.ts';
+import { offsetsInResponse } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { longWaitMs, oneRecordBatch, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/event-is-not-an-answer',
@@ -15,7 +15,7 @@ export default defineCase({
     // third must.
     const topic = topicName();
     await client.createTopic(topic);
-    const records = await aBatch(client, new Uint8Array(1_000));
+    const records = await oneRecordBatch(client, new Uint8Array(1_000));
     const connection = await client.connect();
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs, minBytes: 3 * records.length - 10 });
     for (let i = 0; i < 2; i++) {
@@ -34,8 +34,11 @@ export default defineCase({
       await connection.receive(patienceMs),
       'Fetch after the third batch',
     );
-    expect('PURG-007.2', offsetsOf(readFetch(response)).length, 'records in the response', 'records').equals(
-      3,
-    );
+    expect(
+      'PURG-007.2',
+      offsetsInResponse(readFetch(response)).length,
+      'records in the response',
+      'records',
+    ).equals(3);
   },
 });

@@ -6,11 +6,11 @@ import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfElection, reorderReplicas } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs, requireWaitingFetch } from '../../testkit/records/waiting-fetch.ts';
@@ -27,7 +27,7 @@ export default defineCase({
     const { client, cluster, expect, topicName, untestable } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const next = await joinCluster(context);
-    await createOn(context, topic, [node, next.id]);
+    await createOnBrokers(context, topic, [node, next.id]);
     const waiting = async (version: number, currentLeaderEpoch: number): Promise<Connection> => {
       const connection = await client.connect(node);
       const asked = { topic, id: '', partition: 0, offset: 0n, maxWaitMs: longWaitMs, currentLeaderEpoch };
@@ -49,7 +49,7 @@ export default defineCase({
       expect('PURG-009', readFetch(response).errorCode, `error code of ${what}`).isOneOfErrors(errors);
     };
 
-    await reorder(client, topic, [next.id, node]);
+    await reorderReplicas(client, topic, [next.id, node]);
     const { leader, leaderEpoch } = await eventualPartition(client, topic, (state) => state.leader >= 0);
     if (leader !== node) untestable('the preferred leader was elected too early');
     const [withEpoch, old] = [await waiting(12, leaderEpoch), await waiting(10, -1)];

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
-  aBatch,
   longWaitMs,
+  oneRecordBatch,
   patienceMs,
   sendFetch,
   sendProduce,
@@ -23,7 +23,7 @@ export default defineCase({
 
     const consumer = await client.connect();
     const producer = await client.connect();
-    const records = await aBatch(client);
+    const records = await oneRecordBatch(client);
     for (let offset = 0n; offset < BigInt(rounds); offset++) {
       const append = () => sendProduce(client, producer, { topic, records, acks: 1 });
       const wait = () => sendFetch(client, consumer, { topic, offset, maxWaitMs: longWaitMs });

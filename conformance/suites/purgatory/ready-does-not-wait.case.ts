@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { longWaitMs, oneRecordBatch, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/ready-does-not-wait',
@@ -13,7 +13,7 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    for (let i = 0; i < 2; i++) await client.store(topic, 0, await aBatch(client));
+    for (let i = 0; i < 2; i++) await client.store(topic, 0, await oneRecordBatch(client));
     const connection = await client.connect();
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs, minBytes: Number(axis.minBytes) });
     const response = expectResponse(

@@ -6,13 +6,13 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
-  aBatch,
   longWaitMs,
+  oneRecordBatch,
   patienceMs,
   requireWaitingFetch,
   sendFetch,
@@ -33,7 +33,7 @@ export default defineCase({
     const { client, cluster, expect, axis, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const follower = await joinCluster(context);
-    await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '1' });
+    await createOnBrokers(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '1' });
     const id = await client.topicId(topic);
     const [consumer, replica, producer] = [
       await client.connect(node),
@@ -46,7 +46,11 @@ export default defineCase({
       replicaState: { replicaId: follower.id, replicaEpoch: follower.epoch },
     });
     for (const connection of [consumer, replica]) await requireWaitingFetch(context, connection, topic, node);
-    await sendProduce(client, producer, { topic, records: await aBatch(client), timeoutMs: longWaitMs });
+    await sendProduce(client, producer, {
+      topic,
+      records: await oneRecordBatch(client),
+      timeoutMs: longWaitMs,
+    });
     const responseOn = async (connection: Connection, what: string) =>
       expectResponse(expect, 'PURG-004', await connection.receive(patienceMs), what);
 

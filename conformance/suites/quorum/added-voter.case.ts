@@ -5,13 +5,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import { removeVoterRequest, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
-import { followersOf, patient } from '../../testkit/peers/voters.ts';
+import { followersOf, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -22,13 +22,13 @@ export default defineCase({
   checks: ['QUO-077', 'QUO-078'],
   since: '4.1',
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   needs: ['kill'],
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
-    const { leader, epoch } = await untilLed(context);
+    const { leader, epoch } = await untilQuorumLeader(context);
     const [returning, other] = followersOf(context, { leader });
     const administrator = await VoterAdministrator.open(context, leader);
     const [atLeader, atFollower] = [
@@ -54,14 +54,14 @@ export default defineCase({
 
     // These requests are valid. Each refusal changes one of their fields, or their receiver.
     const addition = {
-      ...removalOf(key!),
+      ...removeVoterRequest(key!),
       timeoutMs: 10_000,
       listeners: listenersOf(returning),
       ackWhenCommitted: true,
     };
     const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const update = {
-      ...removalOf(otherKey!),
+      ...removeVoterRequest(otherKey!),
       clusterId: clusterId!,
       currentLeaderEpoch: epoch,
       listeners: listenersOf(returning),
@@ -69,7 +69,7 @@ export default defineCase({
     };
     const bodies: Readonly<Record<string, Tree>> = {
       AddRaftVoter: addition,
-      RemoveRaftVoter: removalOf(otherKey!),
+      RemoveRaftVoter: removeVoterRequest(otherKey!),
       UpdateRaftVoter: update,
     };
     const refusal = (
@@ -115,14 +115,16 @@ export default defineCase({
     expect('QUO-077', added, 'error code of AddRaftVoter for an observer that has caught up')
       .isError('NONE')
       .orStop();
-    expect('QUO-077', sorted((await administrator.voters()).map(({ id }) => id)), 'voters afterwards').equals(
-      sorted(cluster.controllers),
-    );
+    expect(
+      'QUO-077',
+      sortedIds((await administrator.voters()).map(({ id }) => id)),
+      'voters afterwards',
+    ).equals(sortedIds(cluster.controllers));
 
     await cluster.stop(other, 'kill');
     const { topics: created } = await atLeader.request(
       'CreateTopics',
-      { topics: [aTopic(topicName())], timeoutMs: 30_000 },
+      { topics: [newTopic(topicName())], timeoutMs: 30_000 },
       { timeoutMs: 60_000 },
     );
     expect(

@@ -1,7 +1,7 @@
 import { NONE, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
-import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { removeVoterRequest, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { ControllerConnection, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -27,7 +27,7 @@ export default defineCase({
     // cannot commit, and the leader must refuse further changes. Afterwards the leader removes itself, and
     // the last voter takes over.
     const { client, cluster, expect, evidence } = context;
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     const [first, second] = followersOf(context, before);
     const administrator = await VoterAdministrator.open(context, before.leader);
     const upgraded = await client.eventually(
@@ -64,7 +64,7 @@ export default defineCase({
 
     for (const follower of [first, second]) await cluster.pause(follower);
     const waiting = await client.connect(before.leader);
-    await waiting.send('RemoveRaftVoter', 0, removalOf(firstKey!));
+    await waiting.send('RemoveRaftVoter', 0, removeVoterRequest(firstKey!));
     const uncommitted = await client.eventually(
       async () => await administrator.voters(),
       (voters) => voters.length === 2,
@@ -88,7 +88,7 @@ export default defineCase({
     const own = await administrator.remove(leaderKey!);
     expect('QUO-012', own, 'error code when the leader is removed').isError('NONE').orStop();
     const after = await client.eventually(
-      async () => await untilLed(context),
+      async () => await untilQuorumLeader(context),
       ({ leader }) => leader === second,
     );
     expect('QUO-012', after.leader, 'leader afterwards', 'cluster-state').equals(second);

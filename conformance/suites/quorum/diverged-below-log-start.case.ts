@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
-import { leaderOfLaterEpoch, patient } from '../../testkit/peers/voters.ts';
+import { leaderOfLaterEpoch, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
@@ -17,7 +17,7 @@ export default defineCase({
   checks: ['QUO-096'],
   controllers: 3,
   config: {
-    ...patient,
+    ...longQuorumTimeouts,
     'metadata.log.max.record.bytes.between.snapshots': '1000',
     'metadata.max.retention.bytes': '1',
   },
@@ -39,7 +39,7 @@ export default defineCase({
     const start = await client.waitFor(
       preparation('the deletion of the metadata records of earlier epochs'),
       async () => {
-        const { highWatermark } = await untilLed(context, [leader]);
+        const { highWatermark } = await untilQuorumLeader(context, [leader]);
         return (await fetch(highWatermark, epoch)).partition.logStartOffset as bigint;
       },
       (logStartOffset) => logStartOffset > inEpoch,

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
-import { afterEmptyEpoch, followersOf, patient } from '../../testkit/peers/voters.ts';
+import { afterEmptyEpoch, followersOf, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A rejoining voter has records that no other node has, and fetches from nodes that are no longer the leader.',
   checks: ['QUO-057', 'QUO-058'],
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   destructive: true,
   minEvidence: { diverging: 3, redirected: 1 },
 
@@ -22,7 +22,7 @@ export default defineCase({
     // epoch, or ends in an epoch without records. The leader must say where the logs diverge. A follower must
     // refuse the Fetch and name the leader.
     const { client, expect, evidence } = context;
-    const first = await untilLed(context);
+    const first = await untilQuorumLeader(context);
     const { leader, epoch, highWatermark } = await afterEmptyEpoch(context, first);
     const atLeader = await FakeVoter.open(context, { id: observer, node: leader });
     const current = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch };

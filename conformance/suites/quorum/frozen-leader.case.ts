@@ -4,8 +4,12 @@
  */
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import {
+  ControllerConnection,
+  describeQuorum,
+  untilQuorumLeader,
+} from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { listedTopics } from './listed-topics.ts';
@@ -21,14 +25,18 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     const followers = followersOf(context, before);
     const [late, next] = [topicName('late'), topicName('next')];
     const frozen = await client.connect(before.leader);
     await cluster.pause(before.leader);
     const version = 7;
-    await frozen.send('CreateTopics', version, { topics: [aTopic(late)], timeoutMs: 60_000 });
-    const after = await untilLed(context, followers, promised('QUO-062', 'another active controller'));
+    await frozen.send('CreateTopics', version, { topics: [newTopic(late)], timeoutMs: 60_000 });
+    const after = await untilQuorumLeader(
+      context,
+      followers,
+      promised('QUO-062', 'another active controller'),
+    );
     expect('QUO-063', after.leader, 'leader while the former one is frozen', 'cluster-state').oneOf(
       followers,
     );
@@ -44,7 +52,7 @@ export default defineCase({
     expect('QUO-063', await listedTopics(client, [late, next]), 'topics afterwards').equals([next]);
     const former = await ControllerConnection.open(context, before.leader);
     const quorum = await client.eventually(
-      async () => await untilLed(context),
+      async () => await untilQuorumLeader(context),
       ({ voters, highWatermark }) => (voters.get(before.leader) ?? -1n) >= highWatermark,
     );
     expect('QUO-063', quorum.epoch, 'epoch after the former leader resumed', 'cluster-state').atLeast(

@@ -4,7 +4,7 @@
  */
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';
+import { quorumLedByOneOf, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { listedTopics } from './listed-topics.ts';
 
 const rounds = 3;
@@ -22,19 +22,23 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const topics = [topicName('0')];
     await client.createTopic(topics[0]!);
-    let before = await untilLed(context);
+    let before = await untilQuorumLeader(context);
     for (let round = 1; round <= rounds; round++) {
       const killed = before.leader;
       await cluster.stop(killed, 'kill');
       const others = cluster.controllers.filter((id) => id !== killed);
-      const elected = await leaderAmong(context, others);
+      const elected = await quorumLedByOneOf(context, others);
       expect('QUO-062', elected?.leader, 'leader of the quorum after a kill', 'cluster-state')
         .oneOf(others)
         .orStop();
       const topic = topicName(String(round));
       topics.push(topic);
       await client.createTopic(topic);
-      const after = await untilLed(context, others, promised('QUO-062', 'another active controller'));
+      const after = await untilQuorumLeader(
+        context,
+        others,
+        promised('QUO-062', 'another active controller'),
+      );
       expect('QUO-062', after.epoch, 'epoch after a kill', 'cluster-state').atLeast(before.epoch + 1);
       expect('QUO-062', after.highWatermark, 'high watermark after a kill').atLeast(
         before.highWatermark + 1n,
@@ -49,7 +53,7 @@ export default defineCase({
       await cluster.start(killed);
       const end = after.highWatermark;
       before = await client.eventually(
-        async () => await untilLed(context),
+        async () => await untilQuorumLeader(context),
         ({ voters }) => (voters.get(killed) ?? -1n) >= end,
       );
       expect('QUO-062', before.voters.get(killed), 'log end offset of the restarted controller').atLeast(end);

@@ -4,8 +4,8 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { voterAt } from '../../testkit/peers/voters.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import { connectFakeVoter } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/later-epoch',
@@ -18,8 +18,8 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, axis } = context;
-    const before = await untilLed(context);
-    const voter = await voterAt(context, before, axis.receiver === 'leader');
+    const before = await untilQuorumLeader(context);
+    const voter = await connectFakeVoter(context, before, axis.receiver === 'leader');
     const later = before.epoch + 10;
     const { errorCode, partition } = await voter.vote({ replicaEpoch: later });
     const found = [errorCode, partition.voteGranted, partition.leaderEpoch, partition.leaderId];
@@ -28,7 +28,7 @@ export default defineCase({
     ]).equals([NONE, false, later, -1]);
     evidence('refused');
     const after = await client.eventually(
-      async () => await untilLed(context),
+      async () => await untilQuorumLeader(context),
       (quorum) => quorum.epoch > later,
     );
     expect('QUO-067', after.epoch, 'epoch of the next leader', 'cluster-state').atLeast(later + 1);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
-import { patient } from '../../testkit/peers/voters.ts';
+import { ControllerConnection, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import { longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [brokers, controllers] = [1, 2];
@@ -10,12 +10,12 @@ export default defineCase({
   why: 'An administrator must be able to reach the controllers when no broker is available.',
   checks: ['QUO-068'],
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   minEvidence: { asked: 3 },
 
   async run(context) {
     const { client, cluster, expect, evidence } = context;
-    await untilLed(context);
+    await untilQuorumLeader(context);
     await context.eachExample(cluster.controllers, async (node) => {
       const controller = await ControllerConnection.open(context, node);
       const describe = async (endpointType: number): Promise<Tree> =>
@@ -33,7 +33,7 @@ export default defineCase({
       expect('QUO-068', idsIn(answer), `controllers listed by controller ${node}`, 'cluster-state').equals([
         ...cluster.controllers,
       ]);
-      const { leader } = await untilLed(context);
+      const { leader } = await untilQuorumLeader(context);
       expect(
         'QUO-068',
         answer.controllerId,

@@ -1,8 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import {
+  ControllerConnection,
+  describeQuorum,
+  untilQuorumLeader,
+} from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
@@ -18,14 +22,14 @@ export default defineCase({
     // Pause both followers, and send the leader CreateTopics. It must resign, and must not acknowledge the
     // topic.
     const { client, cluster, expect, evidence, topicName } = context;
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     const followers = followersOf(context, before);
     const leader = await ControllerConnection.open(context, before.leader);
     const creating = await client.connect(before.leader);
     for (const follower of followers) await cluster.pause(follower);
 
     // A leader that keeps its epoch may never answer, so its state is checked first.
-    await creating.send('CreateTopics', 7, { topics: [aTopic(topicName())], timeoutMs: 30_000 });
+    await creating.send('CreateTopics', 7, { topics: [newTopic(topicName())], timeoutMs: 30_000 });
     const state = await client.eventually(
       async () => await describeQuorum(leader),
       (found) => typeof found === 'number',
@@ -42,7 +46,7 @@ export default defineCase({
     evidence('unacknowledged');
 
     for (const follower of followers) await cluster.resume(follower);
-    const after = await untilLed(context);
+    const after = await untilQuorumLeader(context);
     expect('QUO-064.2', after.epoch, 'epoch when the majority is back', 'cluster-state').atLeast(
       before.epoch + 1,
     );

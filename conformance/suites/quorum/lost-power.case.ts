@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';
+import { quorumLedByOneOf, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -23,12 +23,12 @@ export default defineCase({
     const { client, cluster, expect, topicName, untestable } = context;
     for (let count = 0; count < topics; count++)
       await client.createTopic(topicName(`${count}-`).padEnd(nameLength, 'x'));
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     for (const node of cluster.controllers) await cluster.stop(node, 'kill', 'cut');
     const followers = followersOf(context, before);
     await Promise.all(followers.map((node) => cluster.start(node)));
     const { leader, epoch } =
-      (await leaderAmong(context, followers)) ?? untestable('the two voters elect no leader');
+      (await quorumLedByOneOf(context, followers)) ?? untestable('the two voters elect no leader');
 
     const atLeader = await FakeVoter.open(context, { id: observer, node: leader });
     // The response to a Fetch far beyond the log says where the former epoch ends.

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeListeningVoter } from '../../testkit/peers/fake-listening-voter.ts';
-import { patient } from '../../testkit/peers/voters.ts';
+import { longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -11,7 +11,7 @@ export default defineCase({
   since: '4.1',
   controllers: 3,
   needs: ['kill', 'listen', 'config'],
-  config: patient,
+  config: longQuorumTimeouts,
   destructive: true,
 
   async run(context) {

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { fakeBrokerConfig, unusedBrokerId, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -21,12 +21,12 @@ export default defineCase({
     // ones DescribeQuorum shows the observer's offset, and a time for "caught up" only once it has reached
     // the end.
     const { client, expect } = context;
-    const { leader, epoch, highWatermark } = await untilLed(context);
-    const observer = await FakeVoter.open(context, { id: unusedId(context), node: leader });
+    const { leader, epoch, highWatermark } = await untilQuorumLeader(context);
+    const observer = await FakeVoter.open(context, { id: unusedBrokerId(context), node: leader });
     const controller = await ControllerConnection.open(context, leader);
     const describe = async (): Promise<Tree> => {
       const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-      return onlyRow((await controller.call('DescribeQuorum', { topics })).topics) ?? {};
+      return onlyPartition((await controller.call('DescribeQuorum', { topics })).topics) ?? {};
     };
     const row = async (): Promise<Tree> =>
       asList((await describe()).observers).find(({ replicaId }) => replicaId === observer.id) ?? {};

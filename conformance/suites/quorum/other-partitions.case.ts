@@ -4,7 +4,7 @@ import {
   ControllerConnection,
   metadataFetch,
   metadataTopic,
-  untilLed,
+  untilQuorumLeader,
 } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -33,7 +33,7 @@ export default defineCase({
 
   async run(context) {
     // Add a second partition or topic to each quorum request. The controller must refuse it.
-    const controller = await ControllerConnection.open(context, (await untilLed(context)).leader);
+    const controller = await ControllerConnection.open(context, (await untilQuorumLeader(context)).leader);
     await context.eachExample(requests, async ([id, api, body, error]) => {
       const [topic = {}] = asList(body.topics);
       const [partition = {}] = asList(topic.partitions);

@@ -8,7 +8,7 @@ import {
   winElection,
 } from './real-candidate.ts';
 import { addVoters, countReplicas, decideBeforeCommit, holdFetches, loseMajority } from './real-leader.ts';
-import { expectStored } from './stored-election.ts';
+import { expectQuorumStateFile } from './stored-election.ts';
 
 export default defineCase({
   id: 'quorum/played-followers',
@@ -40,7 +40,7 @@ export default defineCase({
     // The steps take it through leading, losing its majority, elections and a restart. Each step builds on
     // the last.
     const quorum = await FakeQuorum.open(context);
-    await expectStored(context, 'of the only voter', {
+    await expectQuorumStateFile(context, 'of the only voter', {
       epoch: quorum.epoch,
       field: 'leaderId',
       id: quorum.node,

@@ -6,27 +6,27 @@
 import { NOT_CONTROLLER, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { described, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { configRecord, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
 import { FakeQuorum, fetchTimeoutMs, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import { electionAnswer, type Received } from '../../testkit/peers/fake-quorum-member.ts';
-import { silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { noAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 import { concat, flipBit } from '../../testkit/records/batches.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import {
   answerOnce,
   appliedSettings,
+  changedValue,
   committedKey,
   expectCopied,
   removedKey,
   untilApplied,
-  value,
 } from './real-follower.ts';
 import { expectOwnSnapshots, loadSnapshot, removedBroker } from './real-snapshots.ts';
-import { expectStored } from './stored-election.ts';
+import { expectQuorumStateFile } from './stored-election.ts';
 
 const laterKey = 'flush.ms';
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -79,7 +79,7 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   quorum.highWatermark = log.end.endOffset;
   await quorum.lead(leader);
-  await expectStored(context, 'after BeginQuorumEpoch', {
+  await expectQuorumStateFile(context, 'after BeginQuorumEpoch', {
     epoch: quorum.epoch,
     field: 'leaderId',
     id: leader.id,
@@ -99,8 +99,8 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
     .equals([clusterId, quorum.epoch, directoryId, log.end.endOffset, log.end.epoch])
     .orStop();
 
-  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), committedKey, value));
-  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), removedKey, value));
+  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), committedKey, changedValue));
+  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), removedKey, changedValue));
   await expectCopied(context, quorum, 'QUO-086');
   for (let more = 0; more < 4; more++) await quorum.next(leader, 'Fetch');
   expect(
@@ -166,7 +166,7 @@ async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> 
   quorum.leader = second;
   quorum.epoch = epoch + 3;
   await expectCopied(context, quorum, 'QUO-073');
-  await expectStored(context, 'after a response that names a leader', {
+  await expectQuorumStateFile(context, 'after a response that names a leader', {
     epoch: epoch + 3,
     field: 'leaderId',
     id: second.id,
@@ -213,8 +213,8 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
   await answerOnce(quorum, 'Fetch', (request) =>
     quorum.fetchAnswer(request, { highWatermark: quorum.highWatermark }),
   );
-  leader.answers = { Fetch: () => silence, Vote: () => silence };
-  other.answers = { Vote: () => silence };
+  leader.answers = { Fetch: () => noAnswer, Vote: () => noAnswer };
+  other.answers = { Vote: () => noAnswer };
   const { partition = {} } = (await quorum.next(other, 'Vote')) ?? {};
   expect(
     'QUO-088',
@@ -255,16 +255,16 @@ async function leaveTransactionOpen(
   const topic = topicName('plain');
   const keys = [committedKey, removedKey, laterKey];
   const applied = async (): Promise<string[]> => {
-    const entries = await described(client, TOPIC, topic, keys);
-    return keys.filter((key) => entries.get(key)?.value === value);
+    const entries = await describeConfigs(client, TOPIC, topic, keys);
+    return keys.filter((key) => entries.get(key)?.value === changedValue);
   };
   const begin = metadataRecord('BeginTransactionRecord', {});
   for (const record of [
     begin,
-    configRecord(TOPIC, topic, committedKey, value),
+    configRecord(TOPIC, topic, committedKey, changedValue),
     metadataRecord('EndTransactionRecord', {}),
     begin,
-    configRecord(TOPIC, topic, removedKey, value),
+    configRecord(TOPIC, topic, removedKey, changedValue),
   ])
     log.append(quorum.epoch, record);
   quorum.highWatermark = log.end.endOffset;
@@ -300,7 +300,11 @@ async function leaveTransactionOpen(
   expect('QUO-090', isAborted, 'whether the next controller aborts the transaction').equals(true).orStop();
   const connection = await client.connect(node);
   const resources = [
-    { resourceType: TOPIC, resourceName: topic, configs: [{ name: laterKey, configOperation: SET, value }] },
+    {
+      resourceType: TOPIC,
+      resourceName: topic,
+      configs: [{ name: laterKey, configOperation: SET, value: changedValue }],
+    },
   ];
   const change = async (): Promise<unknown> => {
     await connection.send('IncrementalAlterConfigs', 1, { resources });

@@ -14,20 +14,28 @@ import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
-import { removalOf } from '../../testkit/admin/voter-administrator.ts';
+import { removeVoterRequest } from '../../testkit/admin/voter-administrator.ts';
 import { ControllerConnection, metadataFetch } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
-import { type FakeQuorum, idsOf } from '../../testkit/peers/fake-quorum.ts';
+import { type FakeQuorum, nodeIdsOf } from '../../testkit/peers/fake-quorum.ts';
 import {
   electionAnswer,
   type FakeQuorumMember,
   type Received,
 } from '../../testkit/peers/fake-quorum-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectStored } from './stored-election.ts';
-import { append, creation, deletion, errorsOn, growth, leaderEnd, sendAll } from './uncommitted-changes.ts';
+import { expectQuorumStateFile } from './stored-election.ts';
+import {
+  addPartitionsRequest,
+  awaitErrorCodes,
+  createTopicRequest,
+  deleteTopicRequest,
+  leaderEndOffset,
+  sendAll,
+  sendUntilAppended,
+} from './uncommitted-changes.ts';
 import { expectNoChanges } from './voter-requests.ts';
 
 const isPreVote = ({ partition }: Received): boolean => partition.preVote === true;
@@ -74,7 +82,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
   )
     .equals([node, first.id, first.directoryId, log.end.epoch, log.end.endOffset])
     .orStop();
-  await expectStored(context, 'of a candidate', { epoch, field: 'votedId', id: node });
+  await expectQuorumStateFile(context, 'of a candidate', { epoch, field: 'votedId', id: node });
   const rival = {
     replicaEpoch: epoch,
     replicaDirectoryId: first.directoryId,
@@ -134,7 +142,7 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   const { node, log } = quorum;
   const [first, second] = quorum.voters;
   await elect(context, quorum);
-  await expectStored(context, 'of a leader', { epoch: quorum.epoch, field: 'leaderId', id: node });
+  await expectQuorumStateFile(context, 'of a leader', { epoch: quorum.epoch, field: 'leaderId', id: node });
   await expectNoChanges(context, quorum, 'before the first commit');
   expect('QUO-081', (await quorum.describe()).highWatermark, 'high watermark before the first commit').equals(
     -1n,
@@ -156,9 +164,9 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   const { name, fields = {} } = log.records[before] ?? {};
   expect(
     'QUO-084',
-    [name, fields.leaderId, idsOf(fields.voters, 'voterId'), idsOf(fields.grantingVoters, 'voterId')],
+    [name, fields.leaderId, nodeIdsOf(fields.voters, 'voterId'), nodeIdsOf(fields.grantingVoters, 'voterId')],
     'type, leader, voters and granting voters of the first record of the epoch',
-  ).equals(['LEADER_CHANGE', node, sorted([node, first.id, second.id]), sorted([node, first.id])]);
+  ).equals(['LEADER_CHANGE', node, sortedIds([node, first.id, second.id]), sortedIds([node, first.id])]);
 }
 
 /**
@@ -173,10 +181,14 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   first.follows = false;
   const { epoch, endOffset } = log.end;
   const lost: Connection[] = [];
-  for (const request of [deletion('a.b'), creation('c.d'), growth('grown', 4)])
-    lost.push(await append(context, quorum, request));
+  for (const request of [
+    deleteTopicRequest('a.b'),
+    createTopicRequest('c.d'),
+    addPartitionsRequest('grown', 4),
+  ])
+    lost.push(await sendUntilAppended(context, quorum, request));
   const removal = await client.connect(node);
-  await removal.send('RemoveRaftVoter', 0, removalOf(second));
+  await removal.send('RemoveRaftVoter', 0, removeVoterRequest(second));
   await quorum.waitFor(
     preparation('the removal of a voter'),
     async () => asList((await quorum.describe()).currentVoters).length === 2,
@@ -185,7 +197,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   const position = {
     currentLeaderEpoch: epoch,
     lastFetchedEpoch: epoch,
-    fetchOffset: await leaderEnd(quorum),
+    fetchOffset: await leaderEndOffset(quorum),
     highWatermark: endOffset,
   };
   const observer = await ControllerConnection.open(context, node);
@@ -217,12 +229,12 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   await elect(context, quorum);
   expect(
     'QUO-011',
-    idsOf((await quorum.describe()).currentVoters, 'replicaId'),
+    nodeIdsOf((await quorum.describe()).currentVoters, 'replicaId'),
     'voters after the truncation',
-  ).equals(sorted([node, first.id, second.id]));
+  ).equals(sortedIds([node, first.id, second.id]));
   expect(
     'QUO-089',
-    await errorsOn(quorum, lost),
+    await awaitErrorCodes(quorum, lost),
     'error codes of the changes that were lost',
     'error',
   ).equals(lost.map(() => 41));
@@ -230,14 +242,18 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   first.endOffset = endOffset;
   first.follows = true;
   const isActive = async (): Promise<boolean> =>
-    (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
+    (await awaitErrorCodes(quorum, await sendAll(context, quorum, [createTopicRequest('new')])))[0] !== 41;
   await quorum.waitFor(preparation('an active controller'), isActive);
   // `a_b` collides with `a.b`, whose deletion was lost. `c_d` is free, because the creation of `c.d` was
   // lost.
-  const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
+  const later = await sendAll(context, quorum, [
+    createTopicRequest('a_b'),
+    createTopicRequest('c_d'),
+    addPartitionsRequest('grown', 4),
+  ]);
   expect(
     'QUO-089',
-    await errorsOn(quorum, later),
+    await awaitErrorCodes(quorum, later),
     'error codes of requests that depend on them',
     'error',
   ).equals([INVALID_TOPIC_EXCEPTION, NONE, NONE]);
@@ -311,7 +327,7 @@ export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum
     [await grants(second.directoryId), await grants(other), await grants(second.directoryId)],
     'votes for a candidate, its id with another directory, and the candidate again',
   ).equals([true, false, true]);
-  await expectStored(context, 'after a vote', { epoch: epoch + 1, field: 'votedId', id: second.id });
+  await expectQuorumStateFile(context, 'after a vote', { epoch: epoch + 1, field: 'votedId', id: second.id });
   await expectPreVotes(context, quorum, epoch + 1, 'a voter that has voted');
 
   const begin = async (partition: Tree, request: Tree): Promise<number> =>

@@ -1,7 +1,7 @@
 /** Helpers of `quorum/played-leader`, in which the real controller follows a fake leader. */
 import type { CaseContext } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Answer, FakeQuorumMember, Received } from '../../testkit/peers/fake-quorum-member.ts';
 
@@ -11,7 +11,7 @@ export const [committedKey, removedKey, snapshotKey] = [
   'retention.ms',
   'max.message.bytes',
 ];
-export const value = '1000';
+export const changedValue = '1000';
 
 const positionOf = (fetch: Received | undefined): unknown[] => [
   fetch?.partition.fetchOffset,
@@ -45,9 +45,9 @@ export async function appliedSettings(
   const keys = [committedKey, removedKey, snapshotKey];
   const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
   const [atController] = asList((await quorum.controller.call('DescribeConfigs', { resources })).results);
-  const atBroker = [...(await described(client, TOPIC, topicName('kept'), keys)).values()];
+  const atBroker = [...(await describeConfigs(client, TOPIC, topicName('kept'), keys)).values()];
   return [asList(atController?.configs), atBroker].map((rows) =>
-    keys.filter((key) => rows.some((row) => row.name === key && row.value === value)),
+    keys.filter((key) => rows.some((row) => row.name === key && row.value === changedValue)),
   );
 }
 

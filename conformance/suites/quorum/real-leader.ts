@@ -13,15 +13,23 @@ import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { metadataFetch } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
-import { type FakeQuorum, fetchTimeoutMs, idsOf } from '../../testkit/peers/fake-quorum.ts';
+import { type FakeQuorum, fetchTimeoutMs, nodeIdsOf } from '../../testkit/peers/fake-quorum.ts';
 import type { Received } from '../../testkit/peers/fake-quorum-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-import { append, creation, deletion, errorsOn, growth, sendAll, timeoutMs } from './uncommitted-changes.ts';
+import {
+  addPartitionsRequest,
+  awaitErrorCodes,
+  createTopicRequest,
+  deleteTopicRequest,
+  sendAll,
+  sendUntilAppended,
+  timeoutMs,
+} from './uncommitted-changes.ts';
 
 /** The leader adds a voter only if it has caught up and supports the quorum's kraft.version. */
 export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
@@ -45,7 +53,7 @@ export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Pr
       'INVALID_REQUEST',
     );
   }
-  expect('QUO-080', idsOf((await quorum.describe()).currentVoters, 'replicaId'), 'voters afterwards')
+  expect('QUO-080', nodeIdsOf((await quorum.describe()).currentVoters, 'replicaId'), 'voters afterwards')
     .equals([quorum.node])
     .orStop();
 
@@ -96,24 +104,27 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
  * made.
  */
 export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuorum): Promise<void> {
-  await errorsOn(quorum, await sendAll(context, quorum, ['old', 'again', 'grown', 'a.b'].map(creation)));
+  await awaitErrorCodes(
+    quorum,
+    await sendAll(context, quorum, ['old', 'again', 'grown', 'a.b'].map(createTopicRequest)),
+  );
   await quorum.untilCopied();
   for (const voter of quorum.voters) voter.follows = false;
   const changes = [
-    creation('new'),
-    growth('new', 2),
-    growth('grown', 3),
-    deletion('old'),
-    deletion('again'),
-    creation('again'),
+    createTopicRequest('new'),
+    addPartitionsRequest('new', 2),
+    addPartitionsRequest('grown', 3),
+    deleteTopicRequest('old'),
+    deleteTopicRequest('again'),
+    createTopicRequest('again'),
   ];
   const changed: Connection[] = [];
-  for (const request of changes) changed.push(await append(context, quorum, request));
+  for (const request of changes) changed.push(await sendUntilAppended(context, quorum, request));
   const everyElection = { electionType: 0, topicPartitions: null, timeoutMs };
   const refused = await sendAll(context, quorum, [
-    creation('new'),
-    growth('new', 2),
-    growth('grown', 3),
+    createTopicRequest('new'),
+    addPartitionsRequest('new', 2),
+    addPartitionsRequest('grown', 3),
     ['ElectLeaders', 2, everyElection],
   ]);
   await context.client.sleep(200);
@@ -121,7 +132,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
   context
     .expect(
       'QUO-089',
-      await errorsOn(quorum, changed),
+      await awaitErrorCodes(quorum, changed),
       'error codes of changes that build on each other',
       'error',
     )
@@ -129,7 +140,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
   context
     .expect(
       'QUO-089',
-      await errorsOn(quorum, refused),
+      await awaitErrorCodes(quorum, refused),
       'error codes of repetitions, and of an election',
       'error',
     )
@@ -150,7 +161,7 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
   const ends: bigint[] = [];
   for (const [at, connection] of connections.entries()) {
     const before = quorum.log.end.endOffset;
-    await connection.send('CreateTopics', 7, { topics: [aTopic(topicName(`${at}`))], timeoutMs: 60_000 });
+    await connection.send('CreateTopics', 7, { topics: [newTopic(topicName(`${at}`))], timeoutMs: 60_000 });
     const copy = async (): Promise<bigint> => {
       await quorum.fetch(first, committed);
       return quorum.log.end.endOffset;

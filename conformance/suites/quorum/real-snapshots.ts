@@ -5,7 +5,7 @@ import { SNAPSHOT_NOT_FOUND, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol
 import type { CaseContext } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { BROKER, TOPIC } from '../../testkit/admin/configs.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import {
   configRecord,
   FakeMetadataLog,
@@ -14,18 +14,18 @@ import {
 } from '../../testkit/peers/fake-metadata-log.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Answer, Received } from '../../testkit/peers/fake-quorum-member.ts';
-import { hangUp } from '../../testkit/peers/fake-zk-broker.ts';
+import { closeConnection } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
 import {
   answerOnce,
+  changedValue,
   committedKey,
   expectCopied,
   removedKey,
   snapshotKey,
   untilApplied,
-  value,
 } from './real-follower.ts';
 
 /** The id of a fake broker that registers before the snapshot, but is absent from it. */
@@ -47,7 +47,7 @@ async function interruptSnapshot(context: CaseContext, quorum: FakeQuorum, endOf
     .orStop();
 
   const faults: ((request: Received) => Answer)[] = [
-    () => hangUp,
+    () => closeConnection,
     (request) => quorum.snapshotAnswer(request, { errorCode: UNKNOWN_SERVER_ERROR }),
   ];
   quorum.leader!.answers = {
@@ -71,7 +71,7 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
   const isKept = ({ fields }: LoggedRecord): boolean =>
     fields.topicId !== deletedId && fields.resourceName !== deleted && fields.brokerId !== removedBroker;
   log.replaceBySnapshot(id, isKept, [
-    configRecord(TOPIC, kept, snapshotKey, value),
+    configRecord(TOPIC, kept, snapshotKey, changedValue),
     configRecord(BROKER, '', 'message.max.bytes', '2000'),
     metadataRecord('PartitionChangeRecord', { topicId: keptId, partitionId: 0, leader: broker }),
   ]);
@@ -87,7 +87,9 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
     async () => (await client.call('Metadata', { topics: [] })).brokers.map(({ nodeId }) => nodeId),
     (ids) => !ids.includes(removedBroker),
   );
-  expect('SNP-009', sorted(listed), 'brokers in Metadata', 'cluster-state').equals(sorted(cluster.nodes));
+  expect('SNP-009', sortedIds(listed), 'brokers in Metadata', 'cluster-state').equals(
+    sortedIds(cluster.nodes),
+  );
   const name = `${String(id.endOffset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`;
   const files = await cluster.disk(quorum.node).list('__cluster_metadata-0');
   expect('SNP-009', files.find((file) => file.name === name)?.sizeBytes, 'size of its file').equals(
@@ -111,7 +113,7 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
     'error',
   ).equals(wanted);
 
-  log.append(quorum.epoch, configRecord(TOPIC, kept, removedKey, value));
+  log.append(quorum.epoch, configRecord(TOPIC, kept, removedKey, changedValue));
   quorum.highWatermark = log.end.endOffset;
   const all = [committedKey, removedKey, snapshotKey];
   expect(
@@ -161,8 +163,8 @@ export async function expectOwnSnapshots(
     'SNP-001',
     [
       fieldsOf('KRAFT_VERSION').kRaftVersion,
-      sorted(asList(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
+      sortedIds(asList(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
     ],
     'kraft.version and voters in that snapshot',
-  ).equals([1, sorted([node, ...voters.map(({ id }) => id)])]);
+  ).equals([1, sortedIds([node, ...voters.map(({ id }) => id)])]);
 }

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import {
   ControllerConnection,
   describeQuorum,
-  leaderAmong,
-  untilLed,
+  quorumLedByOneOf,
+  untilQuorumLeader,
 } from '../../testkit/cluster/controllers.ts';
 import { epochAt, followersOf } from '../../testkit/peers/voters.ts';
 import { listedTopics } from './listed-topics.ts';
@@ -31,7 +31,7 @@ export default defineCase({
     // asks. The first must not be elected or keep raising the epoch. With the third voter back, the topic
     // must still exist.
     const { client, cluster, expect, topicName } = context;
-    const first = await untilLed(context);
+    const first = await untilQuorumLeader(context);
     const [behind] = followersOf(context, first);
     await cluster.stop(behind, 'kill');
     const topic = topicName();
@@ -61,7 +61,7 @@ export default defineCase({
     });
 
     await cluster.start(away);
-    const elected = await leaderAmong(context, cluster.controllers);
+    const elected = await quorumLedByOneOf(context, cluster.controllers);
     expect('QUO-072', elected?.leader, 'leader when the third voter is back', 'cluster-state').oneOf(
       cluster.controllers,
     );

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { type Quorum, untilLed } from '../../testkit/cluster/controllers.ts';
+import { type Quorum, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { FakeVoter, VoterAnswer } from '../../testkit/peers/fake-voter.ts';
-import { leaderOfLaterEpoch, patient, voterAt } from '../../testkit/peers/voters.ts';
+import { connectFakeVoter, leaderOfLaterEpoch, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 type Ask = (partition: Tree, request?: Tree) => Promise<VoterAnswer>;
@@ -23,7 +23,7 @@ export default defineCase({
   why: 'Nodes with old addresses and old epochs must not disrupt a healthy quorum.',
   checks: ['QUO-050', 'QUO-051'],
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   axes: { api: Object.keys(requests), receiver: ['leader', 'follower'] },
   destructive: true,
   minEvidence: { refused: 4 },
@@ -34,7 +34,7 @@ export default defineCase({
     const { client, expect, evidence, axis } = context;
     const before = await leaderOfLaterEpoch(context);
     const ask = async (quorum: Quorum, partition: Tree, request?: Tree): Promise<VoterAnswer> => {
-      const voter = await voterAt(context, quorum, axis.receiver === 'leader');
+      const voter = await connectFakeVoter(context, quorum, axis.receiver === 'leader');
       return await requests[String(axis.api)]!(voter, quorum.epoch, quorum.leader)(partition, request);
     };
 
@@ -51,7 +51,7 @@ export default defineCase({
 
     await independently(context, async () => {
       // A request that was wrongly accepted may have caused an election.
-      const quorum = await untilLed(context);
+      const quorum = await untilQuorumLeader(context);
       const earlier = await ask(quorum, {
         [axis.api === 'Vote' ? 'replicaEpoch' : 'leaderEpoch']: quorum.epoch - 1,
       });
@@ -64,7 +64,7 @@ export default defineCase({
       evidence('refused');
     });
 
-    const after = await untilLed(context);
+    const after = await untilQuorumLeader(context);
     expect('QUO-050', [after.leader, after.epoch], 'leader and epoch afterwards', 'cluster-state').equals([
       before.leader,
       before.epoch,

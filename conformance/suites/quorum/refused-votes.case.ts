@@ -3,8 +3,8 @@
  * current epoch. None is granted, and the leader and its epoch stay.
  */
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { patient, voterAt } from '../../testkit/peers/voters.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import { connectFakeVoter, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -12,16 +12,16 @@ export default defineCase({
   why: 'Each election interrupts the controller, and a single Vote can trigger one.',
   checks: ['QUO-052', 'QUO-053', 'QUO-054'],
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   axes: { receiver: ['leader', 'follower'] },
   destructive: true,
   minEvidence: { refused: 6 },
 
   async run(context) {
     const { client, expect, evidence, axis } = context;
-    const before = await untilLed(context);
+    const before = await untilQuorumLeader(context);
     const { epoch, highWatermark } = before;
-    const voter = await voterAt(context, before, axis.receiver === 'leader');
+    const voter = await connectFakeVoter(context, before, axis.receiver === 'leader');
 
     const next = { replicaEpoch: epoch + 1, lastOffsetEpoch: epoch, lastOffset: highWatermark + 1_000n };
     const malformed: Readonly<Record<string, Tree>> = {
@@ -49,7 +49,7 @@ export default defineCase({
       expect('QUO-054', preVote.partition.voteGranted, 'vote_granted to a pre-vote').equals(false);
     }
 
-    const after = await untilLed(context);
+    const after = await untilQuorumLeader(context);
     const found = [after.leader, after.epoch];
     expect('QUO-052', found, 'leader and epoch afterwards', 'cluster-state').equals([before.leader, epoch]);
     await client.expectAlive();

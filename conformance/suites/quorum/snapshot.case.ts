@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
-import { patient } from '../../testkit/peers/voters.ts';
+import { longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
@@ -17,7 +17,7 @@ export default defineCase({
   checks: ['QUO-059', 'QUO-060', 'QUO-066'],
   controllers: 3,
   needs: ['dataDir'],
-  config: { ...patient, 'metadata.log.max.record.bytes.between.snapshots': '2000' },
+  config: { ...longQuorumTimeouts, 'metadata.log.max.record.bytes.between.snapshots': '2000' },
   destructive: true,
   minEvidence: { pieces: 2, refused: 8 },
 
@@ -25,7 +25,7 @@ export default defineCase({
     // Once the leader has a snapshot, a Fetch from offset 0 must return its id. FetchSnapshot must return the
     // same bytes whole and in chunks, and refuse invalid requests.
     const { client, expect, evidence, topicName, untestable } = context;
-    const { leader, epoch } = await untilLed(context);
+    const { leader, epoch } = await untilQuorumLeader(context);
     const voter = await FakeVoter.open(context, { id: observer, node: leader });
     for (let topics = 0; (await snapshotsOf(context, leader)).length === 0; topics++) {
       if (topics === mostTopics) untestable('the controller wrote no snapshot');

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import { ControllerConnection, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { followersOf, patient } from '../../testkit/peers/voters.ts';
+import { followersOf, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { listedTopics } from './listed-topics.ts';
 
@@ -11,7 +11,7 @@ export default defineCase({
   why: 'Only one controller may make decisions, and the others must still respond to every request.',
   checks: ['QUO-061'],
   controllers: 3,
-  config: patient,
+  config: longQuorumTimeouts,
   minEvidence: { refused: 10 },
 
   async run(context) {
@@ -19,7 +19,7 @@ export default defineCase({
     const topic = topicName();
     const resource = { resourceType: 2, resourceName: topic };
     const requests: Readonly<Record<string, Tree>> = {
-      CreateTopics: { topics: [aTopic(topic)], timeoutMs: 10_000 },
+      CreateTopics: { topics: [newTopic(topic)], timeoutMs: 10_000 },
       CreatePartitions: { topics: [{ name: topic, count: 2, assignments: null }], timeoutMs: 10_000 },
       IncrementalAlterConfigs: {
         resources: [{ ...resource, configs: [{ name: 'retention.ms', configOperation: 0, value: '1' }] }],
@@ -27,7 +27,7 @@ export default defineCase({
       BrokerHeartbeat: { brokerId: 1, brokerEpoch: 1n, currentMetadataOffset: 1n },
       AllocateProducerIds: { brokerId: 1, brokerEpoch: 1n },
     };
-    for (const node of followersOf(context, await untilLed(context))) {
+    for (const node of followersOf(context, await untilQuorumLeader(context))) {
       const standby = await ControllerConnection.open(context, node);
       await context.eachExample(Object.entries(requests), async ([api, body]) => {
         const errorCode = firstErrorIn(await standby.request(api, body));

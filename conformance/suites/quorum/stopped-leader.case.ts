@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { leaderAmong } from '../../testkit/cluster/controllers.ts';
+import { quorumLedByOneOf } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
@@ -39,7 +39,7 @@ export default defineCase({
     }
     expect(
       'QUO-074',
-      (await leaderAmong(context, followers))?.leader,
+      (await quorumLedByOneOf(context, followers))?.leader,
       'leader after EndQuorumEpoch',
       'cluster-state',
     )
@@ -54,7 +54,7 @@ export default defineCase({
     await cluster.stop(second.leader, 'clean');
     expect(
       'QUO-074',
-      (await leaderAmong(context, others))?.leader,
+      (await quorumLedByOneOf(context, others))?.leader,
       'leader after a clean stop',
       'cluster-state',
     ).oneOf(others);

@@ -13,7 +13,7 @@ interface Stated {
  * Expects this epoch, and this vote or leader, in the file. The check is skipped if the controller has
  * reached a later epoch meanwhile.
  */
-export async function expectStored(
+export async function expectQuorumStateFile(
   { cluster, expect }: CaseContext,
   when: string,
   { epoch, field, id }: Stated,

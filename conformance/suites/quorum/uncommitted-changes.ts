@@ -4,7 +4,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -12,15 +12,23 @@ import type { Tree } from '../../wire/tree.ts';
 type Request = readonly [api: string, version: number, body: Tree];
 export const timeoutMs = 60_000;
 /** The cluster is the case's own, so its topics need no prefix. */
-export const creation = (name: string): Request => ['CreateTopics', 7, { topics: [aTopic(name)], timeoutMs }];
-export const deletion = (name: string): Request => ['DeleteTopics', 5, { topicNames: [name], timeoutMs }];
-export const growth = (name: string, count: number): Request => [
+export const createTopicRequest = (name: string): Request => [
+  'CreateTopics',
+  7,
+  { topics: [newTopic(name)], timeoutMs },
+];
+export const deleteTopicRequest = (name: string): Request => [
+  'DeleteTopics',
+  5,
+  { topicNames: [name], timeoutMs },
+];
+export const addPartitionsRequest = (name: string, count: number): Request => [
   'CreatePartitions',
   3,
   { topics: [{ name, count, assignments: null }], timeoutMs },
 ];
 
-export async function leaderEnd(quorum: FakeQuorum): Promise<bigint> {
+export async function leaderEndOffset(quorum: FakeQuorum): Promise<bigint> {
   const own = asList((await quorum.describe()).currentVoters).find(
     ({ replicaId }) => replicaId === quorum.node,
   );
@@ -28,23 +36,26 @@ export async function leaderEnd(quorum: FakeQuorum): Promise<bigint> {
 }
 
 /** Sends a request on a connection of its own, and waits until the leader has appended records for it. */
-export async function append(
+export async function sendUntilAppended(
   { client }: CaseContext,
   quorum: FakeQuorum,
   request: Request,
 ): Promise<Connection> {
-  const before = await leaderEnd(quorum);
+  const before = await leaderEndOffset(quorum);
   const connection = await client.connect(quorum.node);
   await connection.send(...request);
   await quorum.waitFor(
     preparation('the record of a change in the log'),
-    async () => (await leaderEnd(quorum)) !== before,
+    async () => (await leaderEndOffset(quorum)) !== before,
   );
   return connection;
 }
 
 /** Waits for the response on each connection, and returns their error codes. */
-export async function errorsOn(quorum: FakeQuorum, connections: readonly Connection[]): Promise<unknown[]> {
+export async function awaitErrorCodes(
+  quorum: FakeQuorum,
+  connections: readonly Connection[],
+): Promise<unknown[]> {
   const codes: unknown[] = [];
   for (const connection of connections) {
     const reply = await quorum.replyOn(connection);

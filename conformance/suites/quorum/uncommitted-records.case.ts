@@ -2,14 +2,14 @@ import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-cod
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { assigned, aTopic } from '../../testkit/admin/topics.ts';
+import { assignedTopic, newTopic } from '../../testkit/admin/topics.ts';
 import {
   ControllerConnection,
   describeQuorum,
   type Quorum,
-  untilLed,
+  untilQuorumLeader,
 } from '../../testkit/cluster/controllers.ts';
-import { followersOf, patient } from '../../testkit/peers/voters.ts';
+import { followersOf, longQuorumTimeouts } from '../../testkit/peers/voters.ts';
 import { listedTopics } from './listed-topics.ts';
 
 const quick = { 'controller.quorum.fetch.timeout.ms': '3000' };
@@ -21,7 +21,7 @@ export default defineCase({
   controllers: 3,
   needs: ['kill', 'config'],
   // The leader must not give up before it has appended the records.
-  config: patient,
+  config: longQuorumTimeouts,
   destructive: true,
 
   async run(context) {
@@ -30,7 +30,7 @@ export default defineCase({
     const { client, cluster, expect, topicName, untestable } = context;
     const [kept, lost, next] = [topicName('kept'), topicName('lost'), topicName('next')];
     await client.createTopic(kept);
-    const { leader } = await untilLed(context);
+    const { leader } = await untilQuorumLeader(context);
     const followers = followersOf(context, { leader });
     for (const follower of followers) await cluster.stop(follower, 'kill');
     const atLeader = await ControllerConnection.open(context, leader);
@@ -43,7 +43,7 @@ export default defineCase({
     const partitions = 100;
     const before = await endOf();
     await (await client.connect(leader)).send('CreateTopics', 7, {
-      topics: [aTopic(lost, { numPartitions: partitions })],
+      topics: [newTopic(lost, { numPartitions: partitions })],
       timeoutMs: 60_000,
     });
     await client.waitFor(
@@ -62,13 +62,13 @@ export default defineCase({
     // No broker is asked: it has copied the lost records too, and may be unable to remove them.
     const successor = await ControllerConnection.open(
       context,
-      (await untilLed(context, followers, promised('QUO-062', 'another active controller'))).leader,
+      (await untilQuorumLeader(context, followers, promised('QUO-062', 'another active controller'))).leader,
     );
     const create = async (): Promise<unknown> =>
       asList(
         (
           await successor.call('CreateTopics', {
-            topics: [assigned(next, [[0, cluster.nodes]])],
+            topics: [assignedTopic(next, [[0, cluster.nodes]])],
             timeoutMs: 30_000,
           })
         ).topics,
@@ -78,11 +78,11 @@ export default defineCase({
       create,
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
-    const { highWatermark } = await untilLed(context, followers);
+    const { highWatermark } = await untilQuorumLeader(context, followers);
     await cluster.start(leader, quick);
 
     const hasCaughtUp = ({ voters }: Quorum): boolean => (voters.get(leader) ?? -1n) >= highWatermark;
-    const after = await client.eventually(async () => await untilLed(context), hasCaughtUp);
+    const after = await client.eventually(async () => await untilQuorumLeader(context), hasCaughtUp);
     expect('QUO-073', after.voters.get(leader), 'log end offset of the former leader')
       .atLeast(highWatermark)
       .orStop();

@@ -2,12 +2,18 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
-import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { removeVoterRequest, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { FakeQuorum, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
-import { silence } from '../../testkit/peers/fake-zk-broker.ts';
-import { append, creation, errorsOn, leaderEnd, sendAll } from './uncommitted-changes.ts';
-import { additionOf, expectNoChanges, voterIds } from './voter-requests.ts';
+import { noAnswer } from '../../testkit/peers/fake-zk-broker.ts';
+import {
+  awaitErrorCodes,
+  createTopicRequest,
+  leaderEndOffset,
+  sendAll,
+  sendUntilAppended,
+} from './uncommitted-changes.ts';
+import { addVoterRequest, expectNoChanges, voterIds } from './voter-requests.ts';
 
 export default defineCase({
   id: 'quorum/unfinished-changes',
@@ -29,8 +35,8 @@ export default defineCase({
     if ((await quorum.add(first)) !== NONE) context.untestable('no voter can be added (QUO-077)');
 
     const beforeAddition = await appendUncommitted(context, quorum, 'first');
-    second.answers = { ApiVersions: () => silence };
-    const addition = await sendAll(context, quorum, [['AddRaftVoter', 0, additionOf(second)]]);
+    second.answers = { ApiVersions: () => noAnswer };
+    const addition = await sendAll(context, quorum, [['AddRaftVoter', 0, addVoterRequest(second)]]);
     await quorum.waitFor(preparation('ApiVersions at the new voter'), () => second.waiting.length > 0);
     await expectNoChanges(context, quorum, 'while the leader waits for ApiVersions of a new voter');
     second.answers = {};
@@ -38,7 +44,7 @@ export default defineCase({
     await expectTimeout(context, quorum, 'AddRaftVoter', addition, beforeAddition);
 
     const beforeRemoval = await appendUncommitted(context, quorum, 'second');
-    const removal = await sendAll(context, quorum, [['RemoveRaftVoter', 0, removalOf(second)]]);
+    const removal = await sendAll(context, quorum, [['RemoveRaftVoter', 0, removeVoterRequest(second)]]);
     await untilVoters(quorum, 2);
     await expectTimeout(context, quorum, 'RemoveRaftVoter', removal, beforeRemoval);
 
@@ -77,8 +83,8 @@ async function keepOnlyVoter(context: CaseContext, quorum: FakeQuorum): Promise<
 async function appendUncommitted(context: CaseContext, quorum: FakeQuorum, topic: string): Promise<bigint> {
   await catchUp(quorum);
   for (const voter of quorum.voters) voter.follows = false;
-  await append(context, quorum, creation(topic));
-  return await leaderEnd(quorum);
+  await sendUntilAppended(context, quorum, createTopicRequest(topic));
+  return await leaderEndOffset(quorum);
 }
 
 /**
@@ -93,7 +99,7 @@ async function expectTimeout(
   offset: bigint,
 ): Promise<void> {
   await quorum.fetch(quorum.voters[0], offset);
-  const [errorCode] = await errorsOn(quorum, waiting);
+  const [errorCode] = await awaitErrorCodes(quorum, waiting);
   context
     .expect('QUO-092', errorCode, `error code of an uncommitted ${api}`)
     .isError('REQUEST_TIMED_OUT')

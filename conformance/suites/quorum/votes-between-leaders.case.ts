@@ -2,7 +2,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { FakeQuorum, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import { electionAnswer, type FakeQuorumMember } from '../../testkit/peers/fake-quorum-member.ts';
-import { silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { noAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a leader that is in no set of voters that the real controller has. */
@@ -54,7 +54,7 @@ async function untilPreVote(quorum: FakeQuorum, awaited = preparation('a pre-vot
 
 async function loseLeader({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [leader, other] = quorum.voters;
-  for (const voter of quorum.voters) voter.answers = { Fetch: () => silence, Vote: () => silence };
+  for (const voter of quorum.voters) voter.answers = { Fetch: () => noAnswer, Vote: () => noAnswer };
   await quorum.lead(leader);
   const forShorter = await grants(quorum, other, { preVote: true, lastOffset: 1n });
   expect('QUO-056', forShorter, 'pre-vote of a new follower for a shorter log').equals(false);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
-import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
+import { alterQuotas, quotaApis, quotaEntry, setQuotas } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/address-rate',
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, expect } = context;
     const open = await client.connect();
     await open.call('ApiVersions', 0, {});
-    await setQuotas(context, [set({ ip: null }, { connection_creation_rate: 1 })]);
+    await setQuotas(context, [quotaEntry({ ip: null }, { connection_creation_rate: 1 })]);
 
     const connectAndAsk = async (): Promise<Reply> => {
       const connection = await client.connect();
@@ -34,7 +34,7 @@ export default defineCase({
       'a connection that was open before',
     ).isAnswer();
 
-    await alterQuotas(client, [set({ ip: null }, { connection_creation_rate: null })], { over: open });
+    await alterQuotas(client, [quotaEntry({ ip: null }, { connection_creation_rate: null })], { over: open });
     await client.waitFor(
       promised('QTA-034', 'a new connection to be served after the quota was removed'),
       connectAndAsk,

@@ -3,13 +3,13 @@ import {
   applyQuotas,
   burstBytes,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/defaults',
@@ -26,31 +26,31 @@ export default defineCase({
     const [exempt, consumer] = [topicName('exempt'), topicName('consumer')];
     const traffic = await Traffic.open(context);
     await applyQuotas(context, traffic, [
-      set(ofClient(exempt), { producer_byte_rate: 1_000_000 * rate }),
-      set(ofClient(consumer), { consumer_byte_rate: 1_000_000 * rate }),
+      quotaEntry(clientEntity(exempt), { producer_byte_rate: 1_000_000 * quotaBytesPerSecond }),
+      quotaEntry(clientEntity(consumer), { consumer_byte_rate: 1_000_000 * quotaBytesPerSecond }),
       produceQuota(null),
     ]);
 
     expect(
       'QTA-012.1',
-      throttleOf(await traffic.overdraw(topicName('any'))),
+      throttleTimeOf(await traffic.overdraw(topicName('any'))),
       'throttle time of a client id without a quota',
     )
       .atLeast(1)
       .orStop();
     expect(
       'QTA-014',
-      throttleOf(await traffic.produce(topicName('next'), smallBytes)),
+      throttleTimeOf(await traffic.produce(topicName('next'), smallBytes)),
       'throttle time of the next such client id',
     ).equals(0);
     expect(
       'QTA-012.2',
-      throttleOf(await traffic.produce(exempt, 2 * burstBytes)),
+      throttleTimeOf(await traffic.produce(exempt, 2 * burstBytes)),
       'throttle time of a client id with a larger quota',
     ).equals(0);
     expect(
       'QTA-012.1',
-      throttleOf(await traffic.overdraw(consumer)),
+      throttleTimeOf(await traffic.overdraw(consumer)),
       'throttle time of a client id with a quota for another key',
     ).atLeast(1);
   },

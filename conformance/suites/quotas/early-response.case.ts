@@ -2,9 +2,9 @@ import { defineCase } from '../../case.ts';
 import {
   applyQuotas,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 
@@ -27,18 +27,18 @@ export default defineCase({
     await applyQuotas(context, traffic, [produceQuota(clientId)]);
 
     const connection = await traffic.connect();
-    const body = traffic.produceBody(22 * rate);
+    const body = traffic.produceBody(22 * quotaBytesPerSecond);
     for (let tries = 0; tries < 3; tries++) {
       const sent = await client.now();
       const response = await connection.call('Produce', traffic.produceVersion, body, { clientId });
       const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
-      if (throttleOf(response) < longMs) {
-        await client.sleep(throttleOf(response));
+      if (throttleTimeOf(response) < longMs) {
+        await client.sleep(throttleTimeOf(response));
         continue;
       }
       evidence('long throttle times');
       expect('QTA-002', tookMs, 'milliseconds until the throttled response', 'duration').atMost(
-        throttleOf(response) - 1,
+        throttleTimeOf(response) - 1,
       );
       return;
     }

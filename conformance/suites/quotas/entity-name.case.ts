@@ -1,6 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
+import {
+  alterQuotas,
+  clientEntity,
+  quotaApis,
+  quotaEntry,
+  untilQuotaDescribed,
+} from '../../testkit/security/quotas.ts';
 
 const values = { producer_byte_rate: 1_234_567_890 };
 
@@ -11,17 +17,17 @@ export default defineCase({
   apis: quotaApis,
 
   async run({ client, expect, topicName, untestable }) {
-    const plain = ofClient(topicName());
-    await alterQuotas(client, [set(plain, values)]);
-    if ((await untilDescribed(client, plain, values)).found.length === 0)
+    const plain = clientEntity(topicName());
+    await alterQuotas(client, [quotaEntry(plain, values)]);
+    if ((await untilQuotaDescribed(client, plain, values)).found.length === 0)
       untestable('the subject does not describe even the quota of a plain name');
 
-    const entity = ofClient(`${topicName()} a/b%2F+*<default>ü`);
-    const codes = await alterQuotas(client, [set(entity, values)]);
+    const entity = clientEntity(`${topicName()} a/b%2F+*<default>ü`);
+    const codes = await alterQuotas(client, [quotaEntry(entity, values)]);
     expect('QTA-023.2', codes, 'error codes for a name with special characters', 'error')
       .equals([[NONE]])
       .orStop();
-    const { found, wanted } = await untilDescribed(client, entity, values);
+    const { found, wanted } = await untilQuotaDescribed(client, entity, values);
     expect('QTA-023.2', found, 'quotas of a name with special characters').equals(wanted);
   },
 });

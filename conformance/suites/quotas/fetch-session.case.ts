@@ -5,13 +5,13 @@ import {
   applyQuotas,
   firstPartition,
   isThrottled,
-  rate,
+  quotaBytesPerSecond,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const rounds = 6;
@@ -36,8 +36,10 @@ export default defineCase({
       untestable('the subject has put the two topics of the session on different brokers');
     for (let count = 0; count < rounds; count++) await client.store(trimmed, 0, traffic.batch(smallBytes));
     // `applyQuotas` writes records too. The session fetches only the batch after them, again and again.
-    await applyQuotas(context, traffic, [set(ofClient(clientId), { consumer_byte_rate: rate })]);
-    const { baseOffset } = await client.store(traffic.topic, 0, traffic.batch(3.6 * rate));
+    await applyQuotas(context, traffic, [
+      quotaEntry(clientEntity(clientId), { consumer_byte_rate: quotaBytesPerSecond }),
+    ]);
+    const { baseOffset } = await client.store(traffic.topic, 0, traffic.batch(3.6 * quotaBytesPerSecond));
 
     const connection = await traffic.connect();
     const full = traffic.fetchBody({ offset: baseOffset });
@@ -69,7 +71,7 @@ export default defineCase({
       if (!isThrottled(response)) continue;
       evidence('throttled responses');
       for (let tries = 0; tries < rounds && isThrottled(response); tries++) {
-        await client.sleep(throttleOf(response));
+        await client.sleep(throttleTimeOf(response));
         response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
       }
       expect('QTA-010.1', response.errorCode, 'error code of the next epoch').isError('NONE').orStop();

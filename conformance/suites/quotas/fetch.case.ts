@@ -4,12 +4,12 @@ import {
   applyQuotas,
   firstPartition,
   isThrottled,
-  rate,
+  quotaBytesPerSecond,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry } from '../../testkit/security/quotas.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -28,24 +28,30 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const [greedy, patient] = [topicName('greedy'), topicName('patient')];
     const traffic = await Traffic.open(context);
-    const batch = traffic.batch(0.9 * rate);
+    const batch = traffic.batch(0.9 * quotaBytesPerSecond);
     for (let count = 0; count < 20; count++) await client.store(traffic.topic, 0, batch);
     await applyQuotas(
       context,
       traffic,
-      [greedy, patient].map((id) => set(ofClient(id), { consumer_byte_rate: rate })),
+      [greedy, patient].map((id) =>
+        quotaEntry(clientEntity(id), { consumer_byte_rate: quotaBytesPerSecond }),
+      ),
     );
 
     // Each request closes the session of the one before, and asks for a new one.
     let sessionId = 0;
     const fetchSome = async (): Promise<Tree> => {
-      const body = { ...traffic.fetchBody({ maxBytes: 4 * rate }), sessionId, sessionEpoch: 0 };
+      const body = {
+        ...traffic.fetchBody({ maxBytes: 4 * quotaBytesPerSecond }),
+        sessionId,
+        sessionEpoch: 0,
+      };
       const response = await traffic.fetch(greedy, body);
       sessionId = Number(response.sessionId ?? 0);
       return response;
     };
     const throttled = await client.eventually(fetchSome, isThrottled);
-    expect('QTA-008', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
+    expect('QTA-008', throttleTimeOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
     expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').isError('NONE');
     expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').isError(
       'NONE',
@@ -59,7 +65,7 @@ export default defineCase({
       const response = await traffic.fetch(patient, traffic.fetchBody({ maxWaitMs: 500 }), connection);
       const records = firstPartition(response)?.records;
       batches = records instanceof Uint8Array ? parseBatches(records).length : 0;
-      if (batches === 0) await client.sleep(throttleOf(response));
+      if (batches === 0) await client.sleep(throttleTimeOf(response));
     }
     expect('QTA-011', batches, `complete batches in the last of ${mostFetches} responses`).atLeast(1);
   },

@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
 import type { Component } from '../../testkit/security/quotas.ts';
 import {
-  byAnyName,
-  byDefault,
-  byName,
-  component,
+  clientEntity,
   describeQuotas,
   type Entity,
   entitiesIn,
   entityText,
-  ofClient,
+  matchAnyName,
+  matchDefault,
+  matchName,
   quotaApis,
-  set,
+  quotaEntry,
+  quotaFilter,
   setQuotas,
-  untilDescribed,
+  untilQuotaDescribed,
 } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -28,24 +28,24 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const [user, clientId] = [topicName('user'), topicName('client')];
     const alone = { user };
-    const named = { user, ...ofClient(clientId) };
-    const withDefault = { user, ...ofClient(null) };
+    const named = { user, ...clientEntity(clientId) };
+    const withDefault = { user, ...clientEntity(null) };
     const values = { producer_byte_rate: 1_000_000 };
     const over = await client.connect();
-    const all: Entity[] = [alone, named, withDefault, ofClient(clientId)];
+    const all: Entity[] = [alone, named, withDefault, clientEntity(clientId)];
     await setQuotas(
       context,
-      all.map((entity) => set(entity, values)),
+      all.map((entity) => quotaEntry(entity, values)),
     );
     // The wait itself uses the filters under test. If it times out, the checks below report what is wrong.
-    for (const entity of all) await untilDescribed(client, entity, values, over);
+    for (const entity of all) await untilQuotaDescribed(client, entity, values, over);
 
     const found = async (strict: boolean, ...components: Component[]): Promise<string[]> =>
       entitiesIn(await describeQuotas(client, components, { strict, over }));
-    const ofUser = component('user', byName, user);
-    const ofClientId = component('client-id', byName, clientId);
+    const ofUser = quotaFilter('user', matchName, user);
+    const ofClientId = quotaFilter('client-id', matchName, clientId);
     const foundForAnyName = async (): Promise<string[]> =>
-      (await found(false, ofUser, component('client-id', byAnyName))).filter(
+      (await found(false, ofUser, quotaFilter('client-id', matchAnyName))).filter(
         (text) => text !== entityText(withDefault),
       );
 
@@ -54,14 +54,14 @@ export default defineCase({
       [
         'QTA-028',
         'the default client id',
-        () => found(true, ofUser, component('client-id', byDefault)),
+        () => found(true, ofUser, quotaFilter('client-id', matchDefault)),
         [withDefault],
       ],
       ['QTA-028', 'any client id', foundForAnyName, [named]],
       ['QTA-029.2', 'the user, strict', () => found(true, ofUser), [alone]],
       ['QTA-029.1', 'the user', () => found(false, ofUser), [alone, named, withDefault]],
-      ['QTA-029.2', 'the client id, strict', () => found(true, ofClientId), [ofClient(clientId)]],
-      ['QTA-029.1', 'the client id', () => found(false, ofClientId), [ofClient(clientId), named]],
+      ['QTA-029.2', 'the client id, strict', () => found(true, ofClientId), [clientEntity(clientId)]],
+      ['QTA-029.1', 'the client id', () => found(false, ofClientId), [clientEntity(clientId), named]],
     ] as const;
     await context.eachExample(filters, async ([id, what, find, entities]) => {
       expect(id, await find(), `entities for ${what}`).equals(entities.map(entityText).sort());

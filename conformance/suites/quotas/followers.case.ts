@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { applyQuotas, burstBytes, Traffic, trafficApis } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/followers',
@@ -19,7 +19,7 @@ export default defineCase({
     const replicas = cluster.nodes.slice(0, 2);
     const traffic = await Traffic.open(context, { replicas });
     await untilInSync(client, traffic.topic, replicas);
-    await applyQuotas(context, traffic, [set(ofClient(null), { consumer_byte_rate: 1 })]);
+    await applyQuotas(context, traffic, [quotaEntry(clientEntity(null), { consumer_byte_rate: 1 })]);
 
     for (const time of ['first', 'second']) {
       const { errorCode } = await client.produce(traffic.topic, 0, traffic.batch(burstBytes), { acks: -1 });

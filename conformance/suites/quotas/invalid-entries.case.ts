@@ -1,7 +1,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
+import {
+  alterQuotas,
+  clientEntity,
+  quotaApis,
+  quotaEntry,
+  untilQuotaDescribed,
+} from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/invalid-entries',
@@ -11,16 +17,16 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const [valid, misspelt] = [ofClient(topicName('valid')), ofClient(topicName('misspelt'))];
+    const [valid, misspelt] = [clientEntity(topicName('valid')), clientEntity(topicName('misspelt'))];
     const values = { producer_byte_rate: 1_000_000 };
     const invalid = {
-      'an unknown key': set(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
-      'an unknown entity type': set({ 'no-such-type': topicName() }, values),
+      'an unknown key': quotaEntry(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
+      'an unknown entity type': quotaEntry({ 'no-such-type': topicName() }, values),
     };
     const codes = await invalidRequest(
       'QTA-026',
       'AlterClientQuotas',
-      alterQuotas(client, [...Object.values(invalid), set(valid, values)]),
+      alterQuotas(client, [...Object.values(invalid), quotaEntry(valid, values)]),
     );
     for (const [at, name] of Object.keys(invalid).entries())
       expect('QTA-026.1', codes[at], `error codes for ${name}`, 'error').holds(
@@ -28,11 +34,11 @@ export default defineCase({
         'one error',
       );
     expect('QTA-026.2', codes.at(-1), 'error codes of the valid entry', 'error').equals([NONE]).orStop();
-    const { found, wanted } = await untilDescribed(client, valid, values);
+    const { found, wanted } = await untilQuotaDescribed(client, valid, values);
     expect('QTA-026.2', found, 'quotas of the valid entry', { trigger: 'ordinary' }).equals(wanted);
     expect(
       'QTA-026.1',
-      (await untilDescribed(client, misspelt, {})).found,
+      (await untilQuotaDescribed(client, misspelt, {})).found,
       'quotas of the entry with an unknown key',
     ).equals([]);
     await client.expectAlive();

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Component } from '../../testkit/security/quotas.ts';
-import { byAnyName, component, describeQuotas, quotaApis } from '../../testkit/security/quotas.ts';
+import { describeQuotas, matchAnyName, quotaApis, quotaFilter } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/invalid-filters',
@@ -10,7 +10,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const anyOf = (type: string): Component => component(type, byAnyName);
+    const anyOf = (type: string): Component => quotaFilter(type, matchAnyName);
     const filters = [
       ['an unknown type', [anyOf('no-such-type')], 'UNSUPPORTED_VERSION'],
       ['a type twice', [anyOf('user'), anyOf('user')], 'INVALID_REQUEST'],

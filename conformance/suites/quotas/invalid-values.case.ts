@@ -1,7 +1,7 @@
 import { INVALID_REQUEST } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { QuotaEntry } from '../../testkit/security/quotas.ts';
-import { alterQuotas, ofClient, quotaApis, set } from '../../testkit/security/quotas.ts';
+import { alterQuotas, clientEntity, quotaApis, quotaEntry } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/invalid-values',
@@ -12,20 +12,20 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const entity = ofClient(topicName());
-    const valid = set(entity, { producer_byte_rate: 1_000_000 });
+    const entity = clientEntity(topicName());
+    const valid = quotaEntry(entity, { producer_byte_rate: 1_000_000 });
     // Reserved for documentation (RFC 5737): no client has it.
     const address = { ip: '192.0.2.1' };
     const requests: Record<string, QuotaEntry[]> = {
-      'a value of 0': [set(entity, { request_percentage: 0 })],
-      'a negative value': [set(entity, { consumer_byte_rate: -1 })],
-      'a fraction of a byte': [set(entity, { producer_byte_rate: 1_000_000.5 })],
-      'an unknown key': [set(entity, { no_such_rate: 1 })],
-      'a key of addresses': [set(entity, { connection_creation_rate: 1 })],
+      'a value of 0': [quotaEntry(entity, { request_percentage: 0 })],
+      'a negative value': [quotaEntry(entity, { consumer_byte_rate: -1 })],
+      'a fraction of a byte': [quotaEntry(entity, { producer_byte_rate: 1_000_000.5 })],
+      'an unknown key': [quotaEntry(entity, { no_such_rate: 1 })],
+      'a key of addresses': [quotaEntry(entity, { connection_creation_rate: 1 })],
 
       'a key twice': [{ ...valid, ops: [...valid.ops, ...valid.ops] }],
 
-      'an address with a client id': [set({ ...address, ...entity }, { connection_creation_rate: 1 })],
+      'an address with a client id': [quotaEntry({ ...address, ...entity }, { connection_creation_rate: 1 })],
       'an entity twice': [valid, valid],
     };
     await context.eachExample(Object.entries(requests), async ([name, entries]) => {
@@ -35,9 +35,9 @@ export default defineCase({
     });
     // Other cases may share these entities, so they are sent with validate_only.
     const foreign = {
-      'a key of clients': set(address, { producer_byte_rate: 1 }),
-      'an empty name': set(ofClient(''), { producer_byte_rate: 1 }),
-      'an empty entity': set({}, { producer_byte_rate: 1 }),
+      'a key of clients': quotaEntry(address, { producer_byte_rate: 1 }),
+      'an empty name': quotaEntry(clientEntity(''), { producer_byte_rate: 1 }),
+      'an empty entity': quotaEntry({}, { producer_byte_rate: 1 }),
     };
     await context.eachExample(Object.entries(foreign), async ([name, entry]) => {
       expect(

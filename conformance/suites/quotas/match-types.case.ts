@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
 import {
-  byAnyName,
-  byDefault,
-  byName,
-  component,
   describeQuotas,
+  matchAnyName,
+  matchDefault,
+  matchName,
   quotaApis,
+  quotaFilter,
 } from '../../testkit/security/quotas.ts';
 
 const invalid = {
-  'an empty type': component('', byAnyName),
-  'match type 3': component('user', 3),
-  'match type 0 without a name': component('user', byName),
-  'match type 1 with a name': component('user', byDefault, 'ann'),
-  'match type 2 with a name': component('user', byAnyName, 'ann'),
+  'an empty type': quotaFilter('', matchAnyName),
+  'match type 3': quotaFilter('user', 3),
+  'match type 0 without a name': quotaFilter('user', matchName),
+  'match type 1 with a name': quotaFilter('user', matchDefault, 'ann'),
+  'match type 2 with a name': quotaFilter('user', matchAnyName, 'ann'),
 };
 
 export default defineCase({

@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { expectMetadataCopied, migrationEnabled, restartWith } from '../../testkit/admin/migration.ts';
 import { trafficApis } from '../../testkit/security/quota-traffic.ts';
-import { alterQuotas, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
+import { alterQuotas, clientEntity, quotaEntry, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -23,16 +23,18 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const [user, clientId] = [topicName('user'), topicName('client')];
-    const entity = { user, ...ofClient(clientId) };
-    await setQuotas(context, [set(entity, { producer_byte_rate: 1_000_000, consumer_byte_rate: 2_000_000 })]);
+    const entity = { user, ...clientEntity(clientId) };
+    await setQuotas(context, [
+      quotaEntry(entity, { producer_byte_rate: 1_000_000, consumer_byte_rate: 2_000_000 }),
+    ]);
 
-    await cluster.start(cluster.controller!, migrates);
-    for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await expectCopied(context, zookeeper);
+    await cluster.start(cluster.controller!, migrationEnabled);
+    for (const node of cluster.nodes) await restartWith(context, node, migrationEnabled);
+    await expectMetadataCopied(context, zookeeper);
 
     // The controller writes all values of an entity, so the one that is not changed must have been copied.
     const change = async (): Promise<unknown[][]> =>
-      await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
+      await alterQuotas(client, [quotaEntry(entity, { producer_byte_rate: 3_000_000 })]);
     const codes = await client.eventually(change, ([found]) => found?.[0] === 0);
     expect('QTA-033', codes, 'error codes of a change during the migration', 'error')
       .equals([[NONE]])

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
-import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { clientEntity, quotaEntry, setQuotas } from '../../testkit/security/quotas.ts';
 import { type Mutated, Mutations, mutationApis } from './mutations.ts';
 
 const roundingMs = 20;
@@ -26,7 +26,7 @@ export default defineCase({
     const windowSeconds = Number((await brokerSetting(context, 'controller.quota.window.size.seconds')) ?? 1);
     const perSecond = 1.1 / (windows * windowSeconds);
     for (const id of [clientId, last])
-      await setQuotas(context, [set(ofClient(id), { controller_mutation_rate: perSecond })]);
+      await setQuotas(context, [quotaEntry(clientEntity(id), { controller_mutation_rate: perSecond })]);
     // Once the controller refuses the client id whose quota was set last, it applies the other quota too.
     const refused = await new Mutations(context, last).overdraw(2);
     expect('QTA-017', refused.errorCode, 'error code of CreateTopics')
@@ -86,7 +86,7 @@ export default defineCase({
     const answer = await metadataUntil(
       client,
       version,
-      byName(version, names),
+      metadataRequest(version, names),
       (one) => topicNamed(one, topic)?.errorCode !== NONE,
     );
     const [ofDeleted, ofKept] = names.map((name) => topicNamed(answer, name)?.partitions.length);

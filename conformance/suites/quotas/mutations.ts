@@ -5,7 +5,7 @@
 import { NONE, THROTTLING_QUOTA_EXCEEDED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { throttleOf } from '../../testkit/security/quota-traffic.ts';
+import { throttleTimeOf } from '../../testkit/security/quota-traffic.ts';
 import { quotaApis } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -64,6 +64,6 @@ export class Mutations {
     const response = await connection.request(api, version, body, { clientId: this.#clientId });
     await connection.close();
     const [result] = asList(response.topics ?? response.results ?? response.responses);
-    return { topic, errorCode: result?.errorCode, throttleMs: throttleOf(response) };
+    return { topic, errorCode: result?.errorCode, throttleMs: throttleTimeOf(response) };
   }
 }

@@ -2,14 +2,14 @@ import { defineCase } from '../../case.ts';
 import {
   applyQuotas,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 
 /** A request of this size is throttled for about a minute. */
-const minuteBytes = 70 * rate;
+const minuteBytes = 70 * quotaBytesPerSecond;
 const silenceMs = 300;
 /** The broker and the runner have clocks of their own. */
 const roundingMs = 20;
@@ -29,7 +29,7 @@ export default defineCase({
     // The broker mutes a throttled connection: it reads no next request until the throttle time is over.
     const first = await traffic.connect();
     const sent = await client.now();
-    const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
+    const throttleMs = throttleTimeOf(await traffic.produce(briefly, 11 * quotaBytesPerSecond, first));
     await first.call('ApiVersions', 0, {});
     const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
     expect('QTA-003', tookMs, 'milliseconds until the next response', 'duration').atLeast(

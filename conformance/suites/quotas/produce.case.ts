@@ -4,13 +4,13 @@ import {
   firstPartition,
   isThrottled,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/produce',
@@ -26,29 +26,36 @@ export default defineCase({
     const [limited, other] = [topicName('limited'), topicName('other')];
     const traffic = await Traffic.open(context);
     await setQuotas(context, [produceQuota(limited), produceQuota(other)]);
-    await waitForQuota(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
+    await waitForQuota(
+      client,
+      clientEntity(limited),
+      { producer_byte_rate: quotaBytesPerSecond },
+      await traffic.connect(),
+    );
 
     const throttled = await traffic.overdraw(limited);
-    expect('QTA-001.1', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
+    expect('QTA-001.1', throttleTimeOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
     const { errorCode, baseOffset } = firstPartition(throttled) ?? {};
     expect('QTA-001.2', errorCode, 'error code of the throttled Produce').isError('NONE').orStop();
     const next = await client.store(traffic.topic, 0, traffic.batch(smallBytes));
     expect('QTA-001.2', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
 
     const apart = await traffic.produce(other, smallBytes);
-    expect('QTA-006.2', throttleOf(apart), 'throttle time of another client id').equals(0);
+    expect('QTA-006.2', throttleTimeOf(apart), 'throttle time of another client id').equals(0);
     // On a slow machine the excess may have passed before the second connection is open.
     let shared = await traffic.produce(limited, smallBytes);
     for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) {
       await traffic.overdraw(limited);
       shared = await traffic.produce(limited, smallBytes);
     }
-    expect('QTA-006.1', throttleOf(shared), 'throttle time of a small Produce on another connection').atLeast(
-      1,
-    );
+    expect(
+      'QTA-006.1',
+      throttleTimeOf(shared),
+      'throttle time of a small Produce on another connection',
+    ).atLeast(1);
 
-    await setQuotas(context, [set(ofClient(limited), { producer_byte_rate: null })]);
+    await setQuotas(context, [quotaEntry(clientEntity(limited), { producer_byte_rate: null })]);
     const free = await traffic.untilFree(limited, burstBytes);
-    expect('QTA-034', throttleOf(free), 'throttle time after the quota was removed').equals(0);
+    expect('QTA-034', throttleTimeOf(free), 'throttle time after the quota was removed').equals(0);
   },
 });

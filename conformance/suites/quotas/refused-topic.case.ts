@@ -1,6 +1,6 @@
 import { TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
 
 const partitions = 3;
@@ -19,8 +19,8 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const clientId = topicName('client');
     const values = { controller_mutation_rate: 0.5 };
-    await setQuotas(context, [set(ofClient(clientId), values)]);
-    await waitForQuota(client, ofClient(clientId), values);
+    await setQuotas(context, [quotaEntry(clientEntity(clientId), values)]);
+    await waitForQuota(client, clientEntity(clientId), values);
     const mutations = new Mutations(context, clientId);
 
     const { topic, errorCode, throttleMs } = await mutations.overdraw(partitions);

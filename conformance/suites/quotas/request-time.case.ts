@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
-import { isThrottled, throttleOf } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
+import { isThrottled, throttleTimeOf } from '../../testkit/security/quota-traffic.ts';
+import { clientEntity, quotaApis, quotaEntry, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const clientId = topicName('client');
     const windowMs = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1) * 1_000;
-    await setQuotas(context, [set(ofClient(clientId), { request_percentage: 0.000_01 })]);
+    await setQuotas(context, [quotaEntry(clientEntity(clientId), { request_percentage: 0.000_01 })]);
 
     const ask = async (): Promise<Tree> => {
       const connection = await client.connect();
@@ -31,8 +31,8 @@ export default defineCase({
       return response;
     };
     const throttled = await client.eventually(ask, isThrottled);
-    expect('QTA-015', throttleOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
+    expect('QTA-015', throttleTimeOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
     expect('QTA-015', asList(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
-    expect('QTA-016', throttleOf(throttled), 'throttle time far above the quota').atMost(windowMs);
+    expect('QTA-016', throttleTimeOf(throttled), 'throttle time far above the quota').atMost(windowMs);
   },
 });

@@ -3,13 +3,13 @@ import {
   applyQuotas,
   burstBytes,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
+import { clientEntity, quotaEntry, setQuotas, untilQuotaDescribed } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/restart',
@@ -27,22 +27,24 @@ export default defineCase({
     const [kept, removed] = [topicName('kept'), topicName('removed')];
     const before = await Traffic.open(context);
     await setQuotas(context, [produceQuota(kept), produceQuota(removed)]);
-    await applyQuotas(context, before, [set(ofClient(removed), { producer_byte_rate: null })]);
+    await applyQuotas(context, before, [quotaEntry(clientEntity(removed), { producer_byte_rate: null })]);
 
     await cluster.restart(await client.leaderOf(before.topic), 'clean');
     await client.store(before.topic, 0, before.batch(smallBytes));
     const traffic = await Traffic.to(client, before.topic);
-    const { found, wanted } = await untilDescribed(
+    const { found, wanted } = await untilQuotaDescribed(
       client,
-      ofClient(kept),
-      { producer_byte_rate: rate },
+      clientEntity(kept),
+      { producer_byte_rate: quotaBytesPerSecond },
       await traffic.connect(),
     );
     expect('QTA-031', found, 'quotas after the restart').equals(wanted);
-    expect('QTA-031', throttleOf(await traffic.overdraw(kept)), 'throttle time above the quota').atLeast(1);
+    expect('QTA-031', throttleTimeOf(await traffic.overdraw(kept)), 'throttle time above the quota').atLeast(
+      1,
+    );
     expect(
       'QTA-031',
-      throttleOf(await traffic.produce(removed, 2 * burstBytes)),
+      throttleTimeOf(await traffic.produce(removed, 2 * burstBytes)),
       'throttle time above the removed quota',
     ).equals(0);
   },

@@ -3,9 +3,9 @@ import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import {
   applyQuotas,
   produceQuota,
-  rate,
+  quotaBytesPerSecond,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 import { encodeRequest } from '../../wire/request.ts';
@@ -26,11 +26,11 @@ export default defineCase({
     const windowSeconds = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1);
     const freeSeconds = (windows - 1) * windowSeconds;
     const requests = [
-      { clientId: topicName('below'), body: traffic.produceBody((freeSeconds * rate) / 2) },
-      { clientId: topicName('above'), body: traffic.produceBody(freeSeconds * rate + 2_345) },
+      { clientId: topicName('below'), body: traffic.produceBody((freeSeconds * quotaBytesPerSecond) / 2) },
+      { clientId: topicName('above'), body: traffic.produceBody(freeSeconds * quotaBytesPerSecond + 2_345) },
       {
         clientId: topicName('refused'),
-        body: traffic.produceBody(freeSeconds * rate + 567, { partition: 7 }),
+        body: traffic.produceBody(freeSeconds * quotaBytesPerSecond + 567, { partition: 7 }),
       },
     ];
     await applyQuotas(
@@ -44,9 +44,9 @@ export default defineCase({
         correlationId: 1,
         clientId,
       });
-      const wantedMs = Math.max(0, Math.round((length / rate - freeSeconds) * 1_000));
+      const wantedMs = Math.max(0, Math.round((length / quotaBytesPerSecond - freeSeconds) * 1_000));
       const response = await traffic.request(clientId, 'Produce', traffic.produceVersion, body);
-      expect('QTA-005', throttleOf(response), `throttle time of ${length} bytes`).holds(
+      expect('QTA-005', throttleTimeOf(response), `throttle time of ${length} bytes`).holds(
         (ms: number) => Math.abs(ms - wantedMs) <= 1,
         `${wantedMs} ms`,
       );

@@ -4,14 +4,20 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   burstBytes,
   isThrottled,
-  rate,
+  quotaBytesPerSecond,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 import type { QuotaEntry } from '../../testkit/security/quotas.ts';
-import { type Entity, entityText, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
+import {
+  clientEntity,
+  type Entity,
+  entityText,
+  quotaEntry,
+  setQuotas,
+} from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/users',
@@ -31,11 +37,11 @@ export default defineCase({
     const user = ann.principal.slice('User:'.length);
     const clientId = topicName('client');
     const limit = (entity: Entity, value: number | null): QuotaEntry =>
-      set(entity, { producer_byte_rate: value });
+      quotaEntry(entity, { producer_byte_rate: value });
 
     // The default user quota is shared by all client ids of one user, and not between users. The accounts may
     // not write to the topic, but the bytes of a refused Produce count too.
-    await setQuotas(context, [limit({ user: null }, rate)]);
+    await setQuotas(context, [limit({ user: null }, quotaBytesPerSecond)]);
     const ofAnotherId = async (): Promise<ProduceResponse> => {
       await asAnn.overdraw(topicName('first'));
       return await asAnn.produce(topicName('second'), smallBytes);
@@ -43,12 +49,12 @@ export default defineCase({
     const asSameUser = async (): Promise<void> => {
       let shared = await ofAnotherId();
       for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) shared = await ofAnotherId();
-      expect('QTA-014', throttleOf(shared), 'throttle time of another client id of the user').atLeast(1);
+      expect('QTA-014', throttleTimeOf(shared), 'throttle time of another client id of the user').atLeast(1);
     };
     const asAnotherUser = async (): Promise<void> => {
       expect(
         'QTA-014',
-        throttleOf(await asBob.produce(topicName('first'), smallBytes)),
+        throttleTimeOf(await asBob.produce(topicName('first'), smallBytes)),
         'throttle time of another user',
       ).equals(0);
     };
@@ -58,29 +64,29 @@ export default defineCase({
     // turn gets a large quota, which must end the throttling, and is then removed.
     const entities: Entity[] = [
       ...[user, null].flatMap((name) => [
-        { user: name, ...ofClient(clientId) },
-        { user: name, ...ofClient(null) },
+        { user: name, ...clientEntity(clientId) },
+        { user: name, ...clientEntity(null) },
         { user: name },
       ]),
-      ofClient(clientId),
-      ofClient(null),
+      clientEntity(clientId),
+      clientEntity(null),
     ];
     await setQuotas(
       context,
-      entities.map((entity) => limit(entity, rate)),
+      entities.map((entity) => limit(entity, quotaBytesPerSecond)),
     );
     for (const entity of entities) {
       const name = entityText(entity);
       expect(
         'QTA-013',
-        throttleOf(await asAnn.overdraw(clientId)),
+        throttleTimeOf(await asAnn.overdraw(clientId)),
         `throttle time while ${name} takes precedence`,
       )
         .atLeast(1)
         .orStop();
-      await setQuotas(context, [limit(entity, 1_000_000 * rate)]);
+      await setQuotas(context, [limit(entity, 1_000_000 * quotaBytesPerSecond)]);
       const free = await asAnn.untilFree(clientId, burstBytes);
-      expect('QTA-013', throttleOf(free), `throttle time when only ${name} is large`).equals(0).orStop();
+      expect('QTA-013', throttleTimeOf(free), `throttle time when only ${name} is large`).equals(0).orStop();
       await setQuotas(context, [limit(entity, null)]);
     }
     await client.expectAlive();

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
   alterQuotas,
+  clientEntity,
   type Entity,
   entityText,
-  ofClient,
   quotaApis,
-  set,
+  quotaEntry,
 } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -16,7 +16,7 @@ export default defineCase({
   apis: quotaApis,
 
   async run({ client, expect, topicName, eachExample }) {
-    const own = ofClient(topicName());
+    const own = clientEntity(topicName());
     // Reserved for documentation (RFC 5737, RFC 3849): no client has them.
     const [four, six] = [{ ip: '192.0.2.255' }, { ip: '2001:db8::1' }];
     // Entity, key, value and the expected error code: 0 is NONE, and 42 is INVALID_REQUEST.
@@ -34,7 +34,7 @@ export default defineCase({
       [four, 'connection_creation_rate', 1000.5, 42],
     ];
     await eachExample(rows, async ([entity, key, value, errorCode]) => {
-      const codes = await alterQuotas(client, [set(entity, { [key]: value })], { validateOnly: true });
+      const codes = await alterQuotas(client, [quotaEntry(entity, { [key]: value })], { validateOnly: true });
       expect('QTA-036', codes, `error codes for ${key}=${value} of ${entityText(entity)}`, 'error').equals([
         [errorCode],
       ]);

@@ -4,7 +4,7 @@ import {
   produceQuota,
   smallBytes,
   Traffic,
-  throttleOf,
+  throttleTimeOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 
@@ -30,13 +30,13 @@ export default defineCase({
     // The delay in percent of the throttle time. A busy machine may add to one of them, but not to all.
     const delays: number[] = [];
     for (let tries = 0; tries < 4 && delays.every((percent) => percent > mostPercent); tries++) {
-      const throttleMs = throttleOf(await traffic.overdraw(clientId, connection));
+      const throttleMs = throttleTimeOf(await traffic.overdraw(clientId, connection));
       await client.sleep(throttleMs);
       if (throttleMs < leastMs) continue;
       const sent = await client.now();
       const next = await traffic.produce(clientId, smallBytes, connection);
       delays.push(Math.round((100 * ((await client.now()).monotonicMs - sent.monotonicMs)) / throttleMs));
-      if (delays.at(-1)! > mostPercent) await client.sleep(throttleOf(next));
+      if (delays.at(-1)! > mostPercent) await client.sleep(throttleTimeOf(next));
     }
     if (delays.length === 0) return;
     evidence('throttle times waited for');

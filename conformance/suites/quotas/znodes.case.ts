@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { rate, Traffic, throttleOf, trafficApis } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
+import {
+  quotaBytesPerSecond,
+  Traffic,
+  throttleTimeOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
+import { clientEntity, quotaEntry, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -20,12 +25,14 @@ export default defineCase({
     const name = topicName();
     const [given, encoded] = [`${name} a/b*`, `${name}%20a%2Fb%2A`];
     const places = [
-      [ofClient(given), `/config/clients/${encoded}`],
+      [clientEntity(given), `/config/clients/${encoded}`],
       [{ user: given }, `/config/users/${encoded}`],
-      [{ user: given, ...ofClient(null) }, `/config/users/${encoded}/clients/<default>`],
+      [{ user: given, ...clientEntity(null) }, `/config/users/${encoded}/clients/<default>`],
     ] as const;
     await context.eachRequiredExample(places, async ([entity, path]) => {
-      await setQuotas(context, [set(entity, { producer_byte_rate: 20_000_000, request_percentage: 12.5 })]);
+      await setQuotas(context, [
+        quotaEntry(entity, { producer_byte_rate: 20_000_000, request_percentage: 12.5 }),
+      ]);
       const wanted = { producer_byte_rate: '20000000', request_percentage: '12.5' };
       expect('QTA-032', jsonOf(await zookeeper.get(path)).config, `settings in ${path}`).equals(wanted);
     });
@@ -36,12 +43,15 @@ export default defineCase({
     const settings = (config: Tree): string => JSON.stringify({ version: 1, config });
     const change = JSON.stringify({ version: 2, entity_path: `clients/${clientId}` });
     const announce = { create: '/config/changes/config_change_', data: change, isSequential: true };
-    await zookeeper.change({ create: path, data: settings({ producer_byte_rate: String(rate) }) }, announce);
+    await zookeeper.change(
+      { create: path, data: settings({ producer_byte_rate: String(quotaBytesPerSecond) }) },
+      announce,
+    );
     const throttled = await traffic.overdraw(clientId);
     await zookeeper.change({ delete: path }, announce);
     expect(
       'QTA-032',
-      throttleOf(throttled),
+      throttleTimeOf(throttled),
       'throttle time above a quota that another node has written',
     ).atLeast(1);
   },

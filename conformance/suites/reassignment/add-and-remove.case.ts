@@ -1,15 +1,15 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { rolesOf, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { chooseRoles, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import {
   eventualIsr,
   eventualPartition,
   partitionState,
   readUpTo,
-  sorted,
-  valuesOf,
+  recordValues,
+  sortedIds,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -25,7 +25,7 @@ export default defineCase({
     // Replace one of two replicas while the new broker is paused, so that the reassignment stays in progress.
     // Check how it is listed, and cancel it. Then resume the broker and let the same reassignment end.
     const { client, cluster, expect, evidence, topicName, untestable } = context;
-    const [kept, removed, added] = await rolesOf(context);
+    const [kept, removed, added] = await chooseRoles(context);
     const topic = topicName();
     await client.createTopic(topic, { replicas: [kept, removed] });
     const producer = await IdempotentProducer.open(client, topic);
@@ -49,15 +49,19 @@ export default defineCase({
     if (!during.replicas.includes(removed))
       expect(
         'RAS-003.2',
-        await inProgress(client, topic),
+        await listedReassignment(client, topic),
         'reassigned replicas before the new one is in sync',
         'cluster-state',
       )
         .notEquals([])
         .orStop();
-    const all = sorted([kept, removed, added]);
-    expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
-    expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);
+    const all = sortedIds([kept, removed, added]);
+    expect('RAS-002', sortedIds(during.replicas), 'replicas during the reassignment').equals(all);
+    expect(
+      'RAS-006',
+      await listedReassignment(client, topic),
+      'replicas in ListPartitionReassignments',
+    ).equals(all);
     const listed = async (partitionIndexes: number[]): Promise<unknown[]> => {
       const body = { timeoutMs: 30_000, topics: [{ name: topic, partitionIndexes }] };
       const { topics } = await client.call('ListPartitionReassignments', body);
@@ -71,7 +75,7 @@ export default defineCase({
     const still = await partitionState(client, topic);
     expect(
       'RAS-003.2',
-      await inProgress(client, topic),
+      await listedReassignment(client, topic),
       'reassigned replicas before the new one is in sync',
       'cluster-state',
     ).notEquals([]);
@@ -111,11 +115,15 @@ export default defineCase({
     );
     expect('RAS-003.1', moved.replicas, 'replicas after the reassignment').equals([added, kept]);
     expect('RAS-003.1', moved.isr, 'ISR after the reassignment', 'cluster-state').equals(
-      sorted([kept, added]),
+      sortedIds([kept, added]),
     );
-    expect('RAS-006', await inProgress(client, topic), 'ListPartitionReassignments afterwards').equals([]);
+    expect(
+      'RAS-006',
+      await listedReassignment(client, topic),
+      'ListPartitionReassignments afterwards',
+    ).equals([]);
     const { baseOffset } = await producer.write(1, 'c');
-    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
     expect('RAS-003.1', read, 'records after the reassignment', 'log').equals(producer.acknowledged);
   },
 });

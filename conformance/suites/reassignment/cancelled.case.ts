@@ -7,11 +7,11 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { rolesOf, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
-import { eventualPartition, sorted, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { chooseRoles, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { eventualPartition, sortedIds, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -33,7 +33,7 @@ export default defineCase({
     /** Begins a reassignment that cannot end, in which one added replica gets in sync. */
     const halfMoved = async (suffix: string, configs: Readonly<Record<string, string>>): Promise<string> => {
       const topic = topicName(suffix);
-      await createOn(context, topic, former, undefined, { ...oneIsEnough, ...configs });
+      await createOnBrokers(context, topic, former, undefined, { ...oneIsEnough, ...configs });
       await errorOfReassignment(client, topic, [absent, added.id]); // No election can prefer the first one.
       const newIsrWithEpochs = [first, second, added].map(({ id, epoch }) => ({
         brokerId: id,
@@ -60,14 +60,14 @@ export default defineCase({
         topic,
         (state) => state.replicas.length === 2,
       );
-      const reassigning = await inProgress(client, topic);
-      return { errorCode, replicas: sorted(replicas), isr, leader, reassigning };
+      const reassigning = await listedReassignment(client, topic);
+      return { errorCode, replicas: sortedIds(replicas), isr, leader, reassigning };
     };
     const outcome = 'error code, replicas, ISR, leader and listed replicas after a cancellation';
     const restored = (isr: readonly number[], leader: number): object => ({
       errorCode: NONE,
-      replicas: sorted(former),
-      isr: sorted(isr),
+      replicas: sortedIds(former),
+      isr: sortedIds(isr),
       leader,
       reassigning: [],
     });
@@ -81,7 +81,7 @@ export default defineCase({
     ).equals(restored(former, first.id));
 
     const shrunk = topicName('shrunk');
-    await createOn(context, shrunk, [first.id, absent], [first.id], oneIsEnough);
+    await createOnBrokers(context, shrunk, [first.id, absent], [first.id], oneIsEnough);
     expect('RAS-018', await errorOfReassignment(client, shrunk, [absent]), 'error code')
       .isError('NONE')
       .orStop();
@@ -90,13 +90,13 @@ export default defineCase({
     const rows: readonly Tree[] = asList(asList(listed.topics)[0]?.partitions);
     expect(
       'RAS-018',
-      rows.map((row) => [sorted(row.replicas), row.addingReplicas, row.removingReplicas]),
+      rows.map((row) => [sortedIds(row.replicas), row.addingReplicas, row.removingReplicas]),
       'replicas, adding and removing replicas while the one that stays is not in sync',
       'cluster-state',
-    ).equals([[sorted([first.id, absent]), [], [first.id]]]);
+    ).equals([[sortedIds([first.id, absent]), [], [first.id]]]);
     expect(
       'RAS-018',
-      [await errorOfReassignment(client, shrunk, null), await inProgress(client, shrunk)],
+      [await errorOfReassignment(client, shrunk, null), await listedReassignment(client, shrunk)],
       'error code of its cancellation, and listed replicas afterwards',
       'error',
     ).equals([0, []]);
@@ -124,10 +124,10 @@ export default defineCase({
     const { isr } = await eventualPartition(client, shrunk, ({ leader }) => leader === -1);
     expect(
       'RAS-018',
-      sorted(await inProgress(client, shrunk)),
+      sortedIds(await listedReassignment(client, shrunk)),
       'listed replicas while the partition has no leader',
       'cluster-state',
-    ).equals(sorted([first.id, absent]));
+    ).equals(sortedIds([first.id, absent]));
     expect(
       'RAS-018',
       await errorOfReassignment(client, shrunk, null),
@@ -143,7 +143,7 @@ export default defineCase({
 
     async run(context) {
       const { client, cluster, expect, topicName, untestable } = context;
-      const [former, added, paused] = await rolesOf(context);
+      const [former, added, paused] = await chooseRoles(context);
       const topic = topicName();
       await client.createTopic(topic, { replicas: [former] });
       await storeAtLeader(client, topic, 1);

@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { CompactedTopic, dataOf, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
+import {
+  CompactedTopic,
+  dataRecords,
+  keyedRows,
+  segmentBytes,
+} from '../../testkit/records/compacted-topic.ts';
 import { movePartition } from './move-partition.ts';
 
 export default defineCase({
@@ -20,11 +25,11 @@ export default defineCase({
     await table.send(keyedRows(3, 3, 'replaced'));
     await table.send(keyedRows(5, 2, 'partly kept', 'other'));
     await table.send(keyedRows(3, 3, 'replaced again'));
-    const before = dataOf(
+    const before = dataRecords(
       await table.cleanRound('CMP-019', keyedRows(3, 3, 'kept'), 'offsets before the move'),
     );
 
     await movePartition(context, table.topic);
-    expect('RAS-021.2', dataOf(await table.read()), 'records after the move', 'log').equals(before);
+    expect('RAS-021.2', dataRecords(await table.read()), 'records after the move', 'log').equals(before);
   },
 });

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { sorted, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { sortedIds, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/former-replica-stopped',
@@ -33,8 +33,8 @@ export default defineCase({
     expect('RAS-015', refused, 'error code of a cancellation while no former replica is in sync').isError(
       'INVALID_REPLICA_ASSIGNMENT',
     );
-    expect('RAS-015', await inProgress(client, topic), 'reassigned replicas after it').equals(
-      sorted([added, former, stopped]),
+    expect('RAS-015', await listedReassignment(client, topic), 'reassigned replicas after it').equals(
+      sortedIds([added, former, stopped]),
     );
   },
 });

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
-import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { partitionState, sortedIds } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/impossible-replicas',
@@ -39,6 +39,8 @@ export default defineCase({
       },
     );
     const { replicas } = await partitionState(client, intact.topic);
-    expect('RAS-001', sorted(replicas), 'replicas after the refused requests').equals(sorted(intact.before));
+    expect('RAS-001', sortedIds(replicas), 'replicas after the refused requests').equals(
+      sortedIds(intact.before),
+    );
   },
 });

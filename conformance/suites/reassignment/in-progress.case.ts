@@ -4,8 +4,8 @@ import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { sortedIds, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -30,7 +30,7 @@ export default defineCase({
         asList(partitions).map((row) => [
           name,
           row.partitionIndex,
-          sorted(row.addingReplicas),
+          sortedIds(row.addingReplicas),
           row.removingReplicas,
         ]),
       );
@@ -38,12 +38,12 @@ export default defineCase({
     const listOwnPartition = async (): Promise<unknown> =>
       await list([{ name: topic, partitionIndexes: [0] }]);
     for (const name of [topic, other]) {
-      await createOn(context, name, [old.id], undefined, { 'min.insync.replicas': '1' });
+      await createOnBrokers(context, name, [old.id], undefined, { 'min.insync.replicas': '1' });
       await errorOfReassignment(client, name, [added.id, absent]);
     }
 
     expect('RAS-014.1', await listOwnPartition(), 'topic, partition, adding and removing replicas').equals([
-      [topic, 0, sorted([added.id, absent]), [old.id]],
+      [topic, 0, sortedIds([added.id, absent]), [old.id]],
     ]);
     const others = [
       { name: topic, partitionIndexes: [1] },

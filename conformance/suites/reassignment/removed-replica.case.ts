@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { partitionState, sortedIds } from '../../testkit/cluster/replicas.ts';
 import { expectKeptWithoutStaleReplica, storeValue } from '../../testkit/cluster/stale-candidate.ts';
 
 /**
@@ -39,7 +39,7 @@ export default defineCase({
       await client.waitFor(
         preparation(`the replicas [${replicas.join(', ')}]`),
         async () => await partitionState(client, topic, { partition }),
-        (state) => sorted(state.replicas).join() === sorted(replicas).join(),
+        (state) => sortedIds(state.replicas).join() === sortedIds(replicas).join(),
       );
     };
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { rolesOf, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
-import { eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { chooseRoles, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { eventualPartition, sortedIds } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -15,7 +15,7 @@ export default defineCase({
     // Send the same reassignment twice while it is in progress, and cancel it. The partition must return to
     // its original replica, and not to the replicas that it had at the second request.
     const { client, cluster, expect, topicName, untestable } = context;
-    const [old, , added] = await rolesOf(context);
+    const [old, , added] = await chooseRoles(context);
     const topic = topicName();
     await client.createTopic(topic, { replicas: [old] });
     await (await IdempotentProducer.open(client, topic)).write(1, 'a');
@@ -27,9 +27,11 @@ export default defineCase({
       untestable('a new replica needs no copy, so no reassignment stays in progress');
 
     await errorOfReassignment(client, topic, [old, added]);
-    expect('RAS-010', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(
-      sorted([old, added]),
-    );
+    expect(
+      'RAS-010',
+      await listedReassignment(client, topic),
+      'replicas in ListPartitionReassignments',
+    ).equals(sortedIds([old, added]));
     expect('RAS-010', await errorOfReassignment(client, topic, null), 'error code of the cancellation')
       .isError('NONE')
       .orStop();

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'reassignment/replaced-replica',
@@ -23,7 +23,7 @@ export default defineCase({
     const [removed, absent, added] = [await join(), await join(), await join()];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
-    await createOn(context, topic, [removed.id, absent.id], undefined, configs);
+    await createOnBrokers(context, topic, [removed.id, absent.id], undefined, configs);
     await absent.heartbeat({ wantFence: true });
     const { leaderEpoch } = await untilInSync(client, topic, [removed.id]);
 

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { eventualPartition, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/replica-that-is-down',
@@ -56,11 +56,11 @@ export default defineCase({
       ] as const) {
         const found = [
           await errorOfReassignment(client, name, [added, down]),
-          await inProgress(client, name),
+          await listedReassignment(client, name),
         ];
         expect('RAS-011', found, `error code and listed replicas of a reassignment ${what}`, [
           'error',
-        ]).equals([NONE, sorted([removed, added, down])]);
+        ]).equals([NONE, sortedIds([removed, added, down])]);
       }
     };
     await independently(context, replaceReplica, resize);

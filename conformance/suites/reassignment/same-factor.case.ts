@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
-import { inProgress } from '../../testkit/admin/reassignments.ts';
+import { listedReassignment } from '../../testkit/admin/reassignments.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createOnBrokers, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'reassignment/same-factor',
@@ -20,7 +20,7 @@ export default defineCase({
     const { id: old } = await FakeBroker.join(context);
     const [added, other] = [await absentBroker(context), await absentBroker(context)];
     const name = topicName();
-    await createOn(context, name, [old]);
+    await createOnBrokers(context, name, [old]);
     const reassign = async (replicas: readonly number[] | null): Promise<number> =>
       firstErrorIn(
         await client.call('AlterPartitionReassignments', 1, {
@@ -45,8 +45,8 @@ export default defineCase({
         ).isError('INVALID_REPLICATION_FACTOR');
       },
     );
-    expect('RAS-019', await inProgress(client, name), 'replicas after the refusals').equals(
-      sorted([old, added]),
+    expect('RAS-019', await listedReassignment(client, name), 'replicas after the refusals').equals(
+      sortedIds([old, added]),
     );
     expect('RAS-019', await reassign([other]), 'error code for one replica during it').isError('NONE');
     expect('RAS-019', await reassign(null), 'error code of a cancellation').isError('NONE');

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { allBrokers, setBrokerConfigs } from '../../testkit/admin/configs.ts';
-import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { clusterDefaultResource, setBrokerConfigs } from '../../testkit/admin/configs.ts';
+import { partitionState, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const mostMs = 8_000;
@@ -21,7 +21,7 @@ export default defineCase({
     // writes with acks=all stay fast. A topic without a throttle shows whether the machine itself is slow.
     const sides = ['leader', 'follower'] as const;
     const rates = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.rate`, '1']));
-    await setBrokerConfigs(client, allBrokers, rates);
+    await setBrokerConfigs(client, clusterDefaultResource, rates);
     const topic = topicName();
     const configs = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.replicas`, '*']));
     const other = topicName('not-throttled');
@@ -43,7 +43,7 @@ export default defineCase({
       expect('RAS-008', waitedMs, 'milliseconds of a write with acks=all', 'duration').atMost(mostMs);
       const { isr } = await partitionState(client, topic);
       expect('RAS-008', isr, 'ISR after a write with acks=all', 'cluster-state').equals(
-        sorted(cluster.nodes),
+        sortedIds(cluster.nodes),
       );
       evidence('written');
     }

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { allBrokers, setBrokerConfigs } from '../../testkit/admin/configs.ts';
+import { clusterDefaultResource, setBrokerConfigs } from '../../testkit/admin/configs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventualIsr, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { eventualIsr, sortedIds, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 
 const bytesPerSecond = 10_000;
 const batches = 15;
@@ -26,7 +26,7 @@ export default defineCase({
     // second. The copy must end, but not sooner than that rate allows.
     const [first, second] = cluster.nodes as [number, number, number];
     const { side } = axis;
-    await setBrokerConfigs(client, allBrokers, {
+    await setBrokerConfigs(client, clusterDefaultResource, {
       [`${side}.replication.throttled.rate`]: `${bytesPerSecond}`,
     });
     const topic = topicName();
@@ -34,14 +34,14 @@ export default defineCase({
       [`${side}.replication.throttled.replicas`]: `0:${side === 'leader' ? first : second}`,
     };
     await client.createTopic(topic, { replicas: [first], configs: throttled });
-    await fill(client, topic, { batches, recordsEach: 1, valueBytes });
+    await fillPartition(client, topic, { batches, recordsEach: 1, valueBytes });
 
     const { monotonicMs: startMs } = await client.now();
     const code = await errorOfReassignment(client, topic, [first, second]);
     expect('RAS-007.1', code, 'error code of the reassignment').isError('NONE').orStop();
     const { isr } = await eventualIsr(client, topic, [first, second]);
     const { monotonicMs: endMs } = await client.now();
-    expect('RAS-007.2', isr, 'ISR after the copy', 'cluster-state').equals(sorted([first, second]));
+    expect('RAS-007.2', isr, 'ISR after the copy', 'cluster-state').equals(sortedIds([first, second]));
     expect(
       'RAS-007.1',
       endMs - startMs,

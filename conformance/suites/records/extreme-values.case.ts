@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, maxTimestamps } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
-import { anyTime, unusualRecords } from '../../testkit/records/unusual-records.ts';
+import { anyTimestampSettings, unusualRecords } from '../../testkit/records/unusual-records.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -21,7 +21,7 @@ export default defineCase({
     const stored = axis.codecs === 'none to gzip' ? 'gzip' : 'uncompressed';
     const topic = topicName();
     await client.createTopic(topic, {
-      configs: { 'retention.ms': '-1', ...anyTime },
+      configs: { 'retention.ms': '-1', ...anyTimestampSettings },
       optionalConfigs: { 'compression.type': stored },
     });
     const all = unusualRecords(await wallClock(client));

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, flipBit, records } from '../../testkit/records/batches.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
     await client.createTopic(topic);
     const sent = records(2, await wallClock(client));
     const good = batch(sent, { codec: axis.codec as Codec });
-    await context.eachExample(sequence(attributesAt, good.length), async (position) => {
+    await context.eachExample(numberRange(attributesAt, good.length), async (position) => {
       const bit = random(8);
       await expectRefused(context, 'BAT-002', topic, flipBit(good, position, bit), {
         what: `bit ${bit} of byte ${position}`,

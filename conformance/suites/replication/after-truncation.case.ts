@@ -6,10 +6,10 @@ import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
-  highWatermarks,
-  leaderEpochs,
-  recoveryPoints,
-  textOf,
+  highWatermarkFile,
+  leaderEpochFile,
+  readText,
+  recoveryPointFile,
 } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -46,7 +46,7 @@ export default defineCase({
     // Otherwise the records that the cut held back could still reach the next leader as a follower.
     await untilLeader(context, topic, [next], 'REG-006');
     const disk = cluster.disk(old);
-    const flushed = await offsetIn(disk, recoveryPoints, topic);
+    const flushed = await offsetIn(disk, recoveryPointFile, topic);
     if (before.leader === old && flushed === 4) evidence('removed');
     await cluster.mend(old, next);
     await cluster.start(old);
@@ -67,7 +67,7 @@ export default defineCase({
     if (isr.length < 2) await untilInSync(client, topic, [next, old], 'REP-001');
     const { baseOffset } = await producer.write(1, 'b');
     expect('REP-003', baseOffset, 'offset of the next record').equals(2n).orStop();
-    for (const file of [recoveryPoints, highWatermarks])
+    for (const file of [recoveryPointFile, highWatermarkFile])
       expect('REP-003', await offsetIn(disk, file, topic), `offset in ${file}`).atMost(3);
   },
 });
@@ -87,14 +87,14 @@ async function followersOf({ client, cluster }: CaseContext): Promise<[number, n
  * file is invalid.
  */
 async function offsetIn(disk: NodeDisk, file: string, topic: string): Promise<number | undefined> {
-  const text = await textOf(disk, file);
+  const text = await readText(disk, file);
   const rows = text ? checkpointRows(text, 3) : [];
   return rows && Number(rows.find(([name, partition]) => name === topic && partition === '0')?.[2] ?? -1);
 }
 
 /** The start offsets of the epochs of partition 0, or `undefined` if the checkpoint is missing or invalid. */
 async function epochStarts(disk: NodeDisk, topic: string): Promise<number[] | undefined> {
-  return checkpointRows(await textOf(disk, `${topic}-0/${leaderEpochs}`), 2)?.map(([, offset]) =>
+  return checkpointRows(await readText(disk, `${topic}-0/${leaderEpochFile}`), 2)?.map(([, offset]) =>
     Number(offset),
   );
 }

@@ -14,17 +14,17 @@ import { tryCuts } from '../../testkit/cluster/held-followers.ts';
 import {
   partitionState,
   readUpTo,
+  recordValues,
   untilInSync,
   untilLeader,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { openFailoverProducer } from '../../testkit/producers/failover-producer.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { expectLeader } from '../../testkit/records/derived-state.ts';
+import { expectLeaderState } from '../../testkit/records/derived-state.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 
@@ -52,7 +52,7 @@ async function transactionAt(context: CaseContext, node: number, topic: string, 
     baseSequence: 0,
     transactional: true,
   });
-  const version = client.version('Produce', classic.Produce);
+  const version = client.version('Produce', versionsBeforeKip890.Produce);
   return async () => await client.store(topic, 0, bytes, { acks: 1, transactionalId, version });
 }
 
@@ -167,14 +167,14 @@ export default defineCase({
     await handOverTo(first);
     await untilServed(client, topic);
     const connection = await client.connect(first);
-    const read = valuesOf(await readUpTo(client, topic, 6n, { connection }));
+    const read = recordValues(await readUpTo(client, topic, 6n, { connection }));
     expect('REP-001', read, 'records of the former follower', 'records')
       .equals(['both', 'kept1', 'kept2', 'kept3', 'kept4', 'last'])
       .orStop();
 
     // The truncation is to blame only for lookups that were right before it.
     findsTimes.orStop();
-    await expectLeader(context, 'REP-027', { topic, log, connection, what: 'after the truncation' });
+    await expectLeaderState(context, 'REP-027', { topic, log, connection, what: 'after the truncation' });
     const retry = await client.produce(topic, 0, removed, { acks: 1 });
     const what = 'error code and offset of the retry of a removed batch';
     expect('REP-027', [retry.errorCode, retry.baseOffset], what, ['error']).equals([NONE, 6n]);

@@ -2,8 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
-import { deleteAtLeader, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { deleteAtLeader, readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
@@ -20,7 +20,7 @@ export default defineCase({
     // rejoin with a log that starts there.
     const { client, cluster, expect, evidence } = context;
     const away = cluster.nodes[1]!;
-    const { topic, producer } = await replicatedTopic(context, { count: 2 });
+    const { topic, producer } = await createReplicatedTopic(context, { count: 2 });
     await cluster.stop(away, 'clean');
     await producer.write(3, 'b');
     await producer.write(2, 'c');
@@ -36,7 +36,7 @@ export default defineCase({
     const connection = await servingReplica(context, topic, away);
     const logStartOffset = await logStartOf(client, topic, 5n, { connection });
     expect('REP-002', logStartOffset, 'log start offset of the rejoined broker').equals(5n);
-    const read = valuesOf(await readUpTo(client, topic, 8n, { connection, from: 5n }));
+    const read = recordValues(await readUpTo(client, topic, 8n, { connection, from: 5n }));
     expect('REP-002', read, 'records of the rejoined broker', 'log').equals(producer.acknowledged.slice(5));
     evidence('returned');
   },

@@ -1,11 +1,11 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { readUpTo } from '../../testkit/cluster/replicas.ts';
-import { bytesOf, everyShape } from '../../testkit/files/legacy-segments.ts';
+import { everyLegacyShape, joinPieces } from '../../testkit/files/legacy-segments.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, records } from '../../testkit/records/batches.ts';
-import { endOf, markerBatch } from '../../testkit/records/log-scripts.ts';
+import { endOffsetAfter, markerBatch } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 /**
@@ -45,7 +45,7 @@ async function truncateIntoGap({ expect }: CaseContext, leader: FakeLeader, now:
   leader.batches = committed;
   const position = await leader.eventually(({ fetchOffset }) => fetchOffset < baseOffset);
   expect('REP-001', position?.fetchOffset, 'fetch offset after a truncation into a gap').equals(
-    endOf(committed),
+    endOffsetAfter(committed),
   );
 }
 
@@ -66,7 +66,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     const now = await wallClock(client);
-    const old = bytesOf(everyShape(now));
+    const old = joinPieces(everyLegacyShape(now));
     leader.batches = parseBatches(old);
     leader.batchesInAnswer = 1;
     leader.highWatermark = 9n;
@@ -79,7 +79,7 @@ export default defineCase({
 
     const whole = concat(old, cleaned(now, leader.leaderEpoch));
     leader.batches = parseBatches(whole);
-    const end = endOf(leader.batches);
+    const end = endOffsetAfter(leader.batches);
     leader.highWatermark = end;
     const last = await leader.eventually(({ fetchOffset }) => fetchOffset >= end);
     expect('REP-022', last?.fetchOffset, 'fetch offset after all batches').equals(end).orStop();

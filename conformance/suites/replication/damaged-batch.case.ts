@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readUpTo, recordValues, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -34,7 +34,7 @@ export default defineCase({
       (await cluster.disk(follower).list('')).some(({ name }) => name === `${damaged}-0`);
     await client.waitFor(preparation('the directory of the new replica'), hasDirectory, Boolean);
     await client.sleep(3_000);
-    const [stored] = await segmentsOf(cluster.disk(follower), damaged);
+    const [stored] = await readSegments(cluster.disk(follower), damaged);
     const offsets = stored!.stream.batches.map(({ baseOffset }) => baseOffset);
     expect('REP-004', offsets.includes(1n), 'whether the follower has the damaged batch').equals(false);
     evidence('refused');
@@ -42,7 +42,7 @@ export default defineCase({
     await cluster.restart(source, 'clean', async (disk) => await flipByteOfSecondBatch(disk, damaged));
     await untilInSync(client, damaged, [source, follower], 'ISR-003');
     const connection = await client.connect(follower);
-    const read = valuesOf(await readUpTo(client, damaged, 3n, { connection }));
+    const read = recordValues(await readUpTo(client, damaged, 3n, { connection }));
     expect('REP-004', read, 'records of the follower after the repair', 'records').equals(['a0', 'b0', 'c0']);
     evidence('repaired');
   },
@@ -50,7 +50,7 @@ export default defineCase({
 
 /** Changes the last byte of the second batch; a second call restores it. */
 async function flipByteOfSecondBatch(disk: NodeDisk, topic: string): Promise<void> {
-  const [segment] = await segmentsOf(disk, topic);
+  const [segment] = await readSegments(disk, topic);
   const path = `${segment!.stem}.log`;
   const bytes = Buffer.from(await disk.read(path));
   bytes[segment!.stream.batches[2]!.position - 1]! ^= 1;

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,
   partitionApis,
-  producedRow,
-  succeeded,
+  producedPartition,
+  withoutError,
 } from '../../testkit/cluster/partition-requests.ts';
 import { batch } from '../../testkit/records/batches.ts';
 
@@ -44,21 +44,23 @@ export default defineCase({
         acks: 1,
         timeoutMs: 200,
       });
-      if (!succeeded(row)) break;
+      if (!withoutError(row)) break;
     }
     await brokers.pause(former);
     await brokers.resume(...followers);
 
     // The new log start offset is inside this batch, and between two batches of the former leader.
     const records = new Array(count).fill(await partition.recordOf('new'));
-    const { baseOffset } = producedRow(await partition.deliver(partition.produceRequest(batch(records))))!;
+    const { baseOffset } = producedPartition(
+      await partition.deliver(partition.produceRequest(batch(records))),
+    )!;
     const topics = [{ name: partition.topic, partitions: [{ partitionIndex: 0, offset: baseOffset + 3n }] }];
     const deleteAt = async (leader: number): Promise<unknown> => {
       const response = await brokers.ask(leader, 'DeleteRecords', client.version('DeleteRecords', 2), {
         topics,
         timeoutMs: 5_000,
       });
-      return succeeded(response?.topics[0]?.partitions[0]);
+      return withoutError(response?.topics[0]?.partitions[0]);
     };
     await brokers.waitFor(
       preparation('the deletion of records'),
@@ -66,7 +68,7 @@ export default defineCase({
     );
 
     await brokers.resume(former);
-    await untilInSync(brokers, twin);
+    await untilTopicInSync(brokers, twin);
     const isInSync = await brokers.within(brokers.failoverMs, async () => {
       const view = await partition.led(followers[0]);
       return view?.replicas.every((id) => view.isr.includes(id)) || undefined;

@@ -3,7 +3,7 @@ import type { FetchResponse } from '../../../spec/protocol/generated/message-typ
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** Fetches at `offset`, and states that the record before it has the leader epoch `lastFetchedEpoch`. */
@@ -39,13 +39,13 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const name = topicName();
     const { topicId: id } = await client.createTopic(name);
-    await fill(client, name, { batches: 1, recordsEach: 3 });
+    await fillPartition(client, name, { batches: 1, recordsEach: 3 });
     const old = await leaderEpochOf(client, name);
     await cluster.restart(await client.leaderOf(name), 'clean');
     await untilServed(client, name);
     const current = await leaderEpochOf(client, name);
     if (current === old) context.untestable('a restart of this subject begins no leader epoch');
-    await fill(client, name, { batches: 1, recordsEach: 2 });
+    await fillPartition(client, name, { batches: 1, recordsEach: 2 });
 
     const topic = { name, id };
     await context.eachExample(

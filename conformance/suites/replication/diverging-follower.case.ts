@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { recordValues, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -24,7 +24,7 @@ export default defineCase({
     // on a replica gets all records, also those above the high watermark.
     const { client, cluster, expect, evidence, untestable } = context;
     const [away, next, last] = cluster.nodes as [number, number, number];
-    const { topic, producer, before } = await replicatedTopic(context, { count: 2, minInSync: 2 });
+    const { topic, producer, before } = await createReplicatedTopic(context, { count: 2, minInSync: 2 });
     if (before.leader !== away) untestable('the first replica does not lead the new partition');
     await cluster.stop(away, 'clean');
     const { leader, leaderEpoch } = await untilLeader(context, topic, [next, last], 'REG-006');
@@ -49,7 +49,7 @@ export default defineCase({
       evidence('diverging');
     });
     const common = await fetchAsReplica(2n, before.leaderEpoch);
-    expect('REP-010', valuesOf(common.batches), 'records after the common prefix', 'records').equals([
+    expect('REP-010', recordValues(common.batches), 'records after the common prefix', 'records').equals([
       'b0',
       'b1',
     ]);
@@ -60,9 +60,9 @@ export default defineCase({
     await client.store(topic, 0, bytes, { acks: 1, connection });
     const consumed = await client.fetch(topic, 0, 4n, { maxWaitMs: 0, connection });
     const replicated = await fetchAsReplica(4n, leaderEpoch);
-    expect('REP-008', valuesOf(replicated.batches), 'records above the high watermark', 'records').equals([
-      'c0',
-    ]);
+    expect('REP-008', recordValues(replicated.batches), 'records above the high watermark', 'records').equals(
+      ['c0'],
+    );
     if (consumed.highWatermark === 4n) evidence('uncommitted');
     await cluster.mend(leader, other);
   },

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     const follower = await joinCluster(context);
-    await createOn(context, topic, [node, follower.id]);
+    await createOnBrokers(context, topic, [node, follower.id]);
     await storeAtLeader(client, topic, 3);
     const highWatermark = async (): Promise<bigint> =>
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0 })).highWatermark;

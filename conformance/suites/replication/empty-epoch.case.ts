@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rolesBesideController } from '../../testkit/cluster/lagging-follower.ts';
 import { hasIsr, partitionState, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'replication/empty-epoch',
@@ -19,7 +19,7 @@ export default defineCase({
     const [topic, replicas] = [topicName(), [first, idle]];
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '1' } });
     await untilInSync(client, topic, replicas);
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
     await cluster.stop(first, 'clean');
     await untilLeader(context, topic, [idle], 'ELE-033');
     await cluster.start(first);
@@ -29,7 +29,7 @@ export default defineCase({
     await cluster.pause(idle);
     await untilLeader(context, topic, [first], 'ELE-033');
     await untilInSync(client, topic, [first]);
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
     await cluster.resume(idle);
     const connection = await client.connect(first);
     const { isr } = await client.eventually(

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { epochRows } from '../../testkit/files/partition-directory.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fillPartition } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    await fill(client, topic, { batches: 2, recordsEach: 2 });
+    await fillPartition(client, topic, { batches: 2, recordsEach: 2 });
     const old = await leaderEpochOf(client, topic);
     await cluster.restart(cluster.nodes[0]!, 'clean');
     await untilServed(client, topic);

@@ -6,11 +6,11 @@
 import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { cutAndProve } from '../../testkit/cluster/held-followers.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
-import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, recordValues, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -75,12 +75,12 @@ export default defineCase({
     await write('c', 'c');
     await client.waitFor(
       preparation('the compaction of the replaced record'),
-      async () => valuesOf(await readUpTo(client, topic, 4n)),
+      async () => recordValues(await readUpTo(client, topic, 4n)),
       (values) => !values.includes('replaced'),
-      { timeoutMs: patienceFor(cluster.waits.compactionMs) },
+      { timeoutMs: backgroundTimeoutMs(cluster.waits.compactionMs) },
     );
     // The follower rolls only at the gap.
-    await errorsOf(client, [[TOPIC, topic, [['segment.ms', SET, String(hourMs)]]]]);
+    await changeConfigs(client, [[TOPIC, topic, [['segment.ms', SET, String(hourMs)]]]]);
     await cluster.start(old);
     await untilInSync(client, topic, replicas, 'GUA-009');
 
@@ -93,7 +93,7 @@ export default defineCase({
     await untilLeader(context, topic, [old], 'REG-006');
     await client.store(topic, 0, retried);
     const last = await write('d', 'd');
-    const values = valuesOf(await readUpTo(client, topic, last + 1n));
+    const values = recordValues(await readUpTo(client, topic, last + 1n));
     expect('REP-027', values, 'records after a retry of the removed batch', 'log').equals([
       'a',
       'b',

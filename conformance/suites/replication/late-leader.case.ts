@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader, untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** The next leader learns of its election this much later than its follower. */
 const lateMs = 700;
@@ -17,7 +17,7 @@ export default defineCase({
   needs: ['controllers', 'partition', 'restart'],
   optionalConfig: {
     // The slow link must not end a session. A heartbeat times out after one interval.
-    ...steadyBrokers,
+    ...longSessionSettings,
     'broker.heartbeat.interval.ms': '2000',
     // A follower that has given up would begin again when it leaves the ISR.
     'replica.lag.time.max.ms': '3600000',
@@ -32,7 +32,7 @@ export default defineCase({
     const [follower, next, old] = cluster.nodes as [number, number, number];
     const [topic, replicas] = [topicName(), [old, next, follower]];
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '2' } });
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
     await untilInSync(client, topic, replicas);
 
     await cluster.slow(cluster.controller!, next, lateMs);
@@ -42,7 +42,7 @@ export default defineCase({
     await client.sleep(lateMs); // No client can observe the refused Fetch.
     await cluster.mend(cluster.controller!, next);
     const { errorCode } = await client.eventually(
-      async () => await client.produce(topic, 0, await aBatch(client), { timeoutMs: 1_000 }),
+      async () => await client.produce(topic, 0, await oneRecordBatch(client), { timeoutMs: 1_000 }),
       (row) => row.errorCode === NONE,
       { intervalMs: 1_000, timeoutMs: 45_000 },
     );

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, untilTopicInSync } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,
   partitionApis,
-  producedRow,
-  succeeded,
+  producedPartition,
+  withoutError,
 } from '../../testkit/cluster/partition-requests.ts';
 
 /** The settings before and after the writes, which do not fit into one segment afterwards. */
@@ -51,12 +51,12 @@ export default defineCase({
     await brokers.stop(follower);
     for (const value of values) {
       const response = await partition.deliver(partition.produceRequest(await partition.batchOf(value)));
-      if (!succeeded(producedRow(response))) untestable('the subject refuses the records');
+      if (!withoutError(producedPartition(response))) untestable('the subject refuses the records');
     }
     await setTopicConfigs(context, partition.topic, after);
 
     await brokers.start(follower);
-    await untilInSync(brokers, twin);
+    await untilTopicInSync(brokers, twin);
     const isInSync = await brokers.within(brokers.failoverMs, async () => {
       const view = await partition.led(follower);
       return view?.replicas.every((id) => view.isr.includes(id)) || undefined;

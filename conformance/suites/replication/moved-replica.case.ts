@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { deleteAtLeader, eventualPartition, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { deleteAtLeader, eventualPartition, readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
+import { listDirectory, readSegments } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -27,16 +27,16 @@ export default defineCase({
     await errorOfReassignment(client, topic, [to]);
     const moved = await eventualPartition(client, topic, ({ replicas }) => replicas.join() === String(to));
     expect('REP-006', moved.replicas, 'replicas after the move').equals([to]).orStop();
-    const [segment] = await segmentsOf(cluster.disk(to), topic);
+    const [segment] = await readSegments(cluster.disk(to), topic);
     expect('REP-006', segment?.stream.batches[0]?.baseOffset, 'base offset of the first batch').equals(0n);
     const connection = await client.connect(to);
     const { logStartOffset } = await client.fetch(topic, 0, 3n, { connection });
     expect('REP-006', logStartOffset, 'log start offset of the new replica').equals(3n);
-    const read = valuesOf(await readUpTo(client, topic, 6n, { connection, from: 3n }));
+    const read = recordValues(await readUpTo(client, topic, 6n, { connection, from: 3n }));
     expect('REP-006', read.at(-1), 'last record of the new replica', 'records').equals('b0');
 
     const left = await client.eventually(
-      async () => await namesIn(cluster.disk(from), ''),
+      async () => await listDirectory(cluster.disk(from), ''),
       (names) => !names.includes(`${topic}-0`),
     );
     expect('REP-007', left.includes(`${topic}-0`), 'whether the directory is still there').equals(false);

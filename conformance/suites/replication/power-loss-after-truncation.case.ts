@@ -4,8 +4,8 @@
  */
 import { defineCase } from '../../case.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
-import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { readUpTo, recordValues, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'replication/power-loss-after-truncation',
@@ -21,7 +21,7 @@ export default defineCase({
     const [topic, replicas] = [topicName(), [old, next]];
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
     await client.createTopic(topic, { replicas, configs });
-    const store = async (value: string) => await client.store(topic, 0, await aBatch(client, value));
+    const store = async (value: string) => await client.store(topic, 0, await oneRecordBatch(client, value));
     await untilInSync(client, topic, replicas);
     await store('both');
 
@@ -42,7 +42,7 @@ export default defineCase({
     await untilInSync(client, topic, replicas, 'GUA-009');
     await store('last');
     const connection = await servingReplica(context, topic, old);
-    const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
+    const read = recordValues(await readUpTo(client, topic, 3n, { connection }));
     expect('REP-031', read, 'records of the former leader after its power loss', 'records').equals([
       'both',
       'kept',

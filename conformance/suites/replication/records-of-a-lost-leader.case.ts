@@ -2,8 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { holdBack } from '../../testkit/cluster/held-followers.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
-import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { readUpTo, recordValues, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -23,7 +23,7 @@ export default defineCase({
     // writes other records at these offsets. When the old leader is back, both must serve the same log.
     const { client, cluster, expect, evidence, untestable } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
-    const { topic, producer } = await replicatedTopic(context, { count: 2 });
+    const { topic, producer } = await createReplicatedTopic(context, { count: 2 });
 
     const hold = await holdBack(context, topic, others);
     for (const value of ['lost', 'gone']) {
@@ -44,7 +44,7 @@ export default defineCase({
     await producer.write(1, 'last');
     await context.eachRequiredExample([leader, old], async (node) => {
       const connection = await servingReplica(context, topic, node);
-      const read = valuesOf(await readUpTo(client, topic, 4n, { connection }));
+      const read = recordValues(await readUpTo(client, topic, 4n, { connection }));
       expect('REP-001', read, `records at broker ${node}`, 'log').equals(producer.acknowledged);
     });
   },

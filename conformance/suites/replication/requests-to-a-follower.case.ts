@@ -2,14 +2,14 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/client/data-requests.ts';
 import {
+  chooseRoles,
   followerFetchMs,
-  rolesOf,
   whilePaused,
   withPausedFollower,
 } from '../../testkit/cluster/held-followers.ts';
 import { requireFollowerReads } from '../../testkit/cluster/replica-reads.ts';
-import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { partitionState, readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
+import { createReplicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
@@ -107,8 +107,8 @@ export default defineCase({
 
     async run(context) {
       const { client, expect } = context;
-      const [, follower, paused] = await rolesOf(context);
-      const { topic } = await replicatedTopic(context, { count: 1 });
+      const [, follower, paused] = await chooseRoles(context);
+      const { topic } = await createReplicatedTopic(context, { count: 1 });
       const connection = await client.connect(follower);
       await requireFollowerReads(client, connection, topic);
       await readUpTo(client, topic, 1n, { connection });
@@ -118,16 +118,19 @@ export default defineCase({
         await sendFetch(client, connection, { topic, offset: 1n, maxWaitMs: longWaitMs });
         return answer;
       });
-      expect('FET-033', valuesOf(early.batches), 'uncommitted records for the consumer', 'records').equals(
-        [],
-      );
+      expect(
+        'FET-033',
+        recordValues(early.batches),
+        'uncommitted records for the consumer',
+        'records',
+      ).equals([]);
       const reply = await connection.receive(patienceMs);
       const { errorCode, batches } = readFetch(
         expectResponse(expect, 'FET-043', reply, 'reply to a consumer when the high watermark rises'),
       );
-      expect('FET-033', [errorCode, valuesOf(batches)], 'error code and committed records', ['error']).equals(
-        [NONE, ['b0']],
-      );
+      expect('FET-033', [errorCode, recordValues(batches)], 'error code and committed records', [
+        'error',
+      ]).equals([NONE, ['b0']]);
     },
   },
 });

@@ -1,13 +1,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { chooseRoles } from '../../testkit/cluster/held-followers.ts';
 import { deleteAtLeader, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'replication/restarted-log',
@@ -48,13 +48,13 @@ export default defineCase({
 
     async run(context) {
       const { client, cluster, expect, topicName } = context;
-      const [, leader, away] = await rolesOf(context);
+      const [, leader, away] = await chooseRoles(context);
       const topic = topicName();
       await client.createTopic(topic, {
         replicas: [leader, away],
         optionalConfigs: { 'min.insync.replicas': '1' },
       });
-      await client.store(topic, 0, await aBatch(client));
+      await client.store(topic, 0, await oneRecordBatch(client));
       await cluster.stop(away, 'kill');
       await untilInSync(client, topic, [leader]);
       await storeAtLeader(client, topic, 4);
@@ -68,7 +68,7 @@ export default defineCase({
       await untilInSync(client, topic, [leader, away], 'REP-002');
       await cluster.stop(leader, 'kill');
       await untilLeader(context, topic, [away], 'ELE-001');
-      const { baseOffset } = await client.store(topic, 0, await aBatch(client));
+      const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client));
       const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
       expect(
         'REP-002',

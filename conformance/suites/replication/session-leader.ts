@@ -17,7 +17,7 @@ import type { Listener } from '../../driver/client/client.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import type { Incoming } from '../../testkit/peers/own-requests.ts';
-import { isApi, takeOwn } from '../../testkit/peers/own-requests.ts';
+import { isApi, takeRequestsAbout } from '../../testkit/peers/own-requests.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { Draft } from '../../wire/messages.ts';
 
@@ -109,7 +109,7 @@ export class SessionLeader {
     const serveOnce = async (): Promise<boolean> => {
       if (this.waiting) await this.#listener.answer(this.waiting, this.#fetched(this.waiting.body));
       this.waiting = undefined;
-      for (const request of await takeOwn(this.#listener, [...this.#topics].flat())) {
+      for (const request of await takeRequestsAbout(this.#listener, [...this.#topics].flat())) {
         if (isApi('ListOffsets')(request)) await this.#listener.answer(request, this.#offsets(request.body));
         else if (isApi('Fetch')(request)) this.#note(request);
       }

@@ -5,10 +5,10 @@ import {
 import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import type { Incoming } from '../../testkit/peers/own-requests.ts';
-import { isApi, takeOwn, whileServing } from '../../testkit/peers/own-requests.ts';
+import { isApi, takeRequestsAbout, whileServing } from '../../testkit/peers/own-requests.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { Draft } from '../../wire/messages.ts';
 
@@ -29,14 +29,14 @@ export default defineCase({
     const listener = await client.listen();
     const { id } = await joinCluster(context, { listener });
     const topic = topicName();
-    await createOn(context, topic, [id, cluster.nodes[0]!]);
+    await createOnBrokers(context, topic, [id, cluster.nodes[0]!]);
     const own = [topic, await client.topicId(topic)];
 
     /** Answers the next Fetch, and returns its session and its fetch offsets. */
     const answered = async (answerTo: (topic: Partial<FetchRequest.FetchTopic>) => Draft<FetchResponse>) => {
       let request: Incoming<'Fetch'> | undefined;
       const receive = async () => {
-        request = (await takeOwn(listener, own)).find(isApi('Fetch'));
+        request = (await takeRequestsAbout(listener, own)).find(isApi('Fetch'));
       };
       const fetch = await client.waitFor(
         promised('REP-017', 'the next Fetch'),

@@ -1,14 +1,19 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { snapshotsOf } from '../../testkit/files/exact-files.ts';
-import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
-import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../../testkit/files/partition-directory.ts';
+import { snapshotOffsets } from '../../testkit/files/exact-files.ts';
+import { expectInspected, inspectedRequirements } from '../../testkit/files/inspected.ts';
+import {
+  checkpointRows,
+  leaderEpochFile,
+  readSegments,
+  readText,
+} from '../../testkit/files/partition-directory.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader, type Position } from '../../testkit/peers/fake-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { concat } from '../../testkit/records/batches.ts';
-import { expectReplica } from '../../testkit/records/derived-state.ts';
-import { endOf, type Log, markerBytes, scripted } from '../../testkit/records/log-scripts.ts';
+import { expectReplicaState } from '../../testkit/records/derived-state.ts';
+import { endOffsetAfter, type Log, markerBytes, withScript } from '../../testkit/records/log-scripts.ts';
 import { segmentSetting } from '../../testkit/records/segments.ts';
 
 /**
@@ -35,7 +40,7 @@ const steps: readonly (readonly [kept: number, script: string, where: string])[]
  */
 async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: string): Promise<void> {
   const { client, cluster, expect } = context;
-  const [topic, end] = [leader.topic, endOf(log)];
+  const [topic, end] = [leader.topic, endOffsetAfter(log)];
   leader.batches = log;
   leader.highWatermark = end;
   const isAtEnd = (one: Position): boolean =>
@@ -49,19 +54,19 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
 
   const { logStartOffset } = leader;
   const connection = await client.connect(cluster.nodes[0]!);
-  await expectReplica(context, 'REP-019', { topic, log, what, connection, logStartOffset });
-  const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
+  await expectReplicaState(context, 'REP-019', { topic, log, what, connection, logStartOffset });
+  const segments = await readSegments(cluster.disk(cluster.nodes[0]!), topic);
   const stored = segments.flatMap(({ stream }) => stream.batches.map(({ bytes }) => bytes));
   expect('REP-020', concat(...stored), `bytes of the segments ${what}`).equals(
     concat(...log.map(({ bytes }) => bytes)),
   );
-  const behind = [...segments.map(({ base }) => base), ...(await snapshotsOf(context, topic))].filter(
+  const behind = [...segments.map(({ base }) => base), ...(await snapshotOffsets(context, topic))].filter(
     (at) => at > end,
   );
   expect('REP-020', behind, `segments and snapshots beyond the end ${what}`).equals([]);
   /** `undefined` if the checkpoint is invalid. Only an empty log needs none. */
   const lateEpochs = async (): Promise<string[][] | undefined> => {
-    const text = await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`);
+    const text = await readText(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochFile}`);
     if (!text && log.length === 0) return [];
     return checkpointRows(text, 2)?.filter(([, start]) => Number(start) >= end);
   };
@@ -72,7 +77,7 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
 export default defineCase({
   id: 'replication/state-after-truncation',
   why: 'A follower that is elected after a truncation must not keep the producers and transactions of the batches that it has removed.',
-  checks: ['REP-019', 'REP-020', 'LEC-002', ...inspected],
+  checks: ['REP-019', 'REP-020', 'LEC-002', ...inspectedRequirements],
   since: '3.9',
   controllers: 1,
   needs: ['listen', 'dataDir', 'restart'],
@@ -93,19 +98,19 @@ export default defineCase({
     const leader = await FakeLeader.of(context, topic, configs);
     leader.batchesInAnswer = 1;
     const now = await wallClock(client);
-    let log = scripted([], first, { now, leaderEpoch: 0 });
+    let log = withScript([], first, { now, leaderEpoch: 0 });
     await follow(context, leader, log, 'of the first copy');
 
     for (const [kept, script, where] of steps) {
       await leader.nextEpoch();
       await follow(context, leader, log.slice(0, kept), `after a truncation ${where}`);
-      log = scripted(log.slice(0, kept), script, { now, leaderEpoch: leader.leaderEpoch });
+      log = withScript(log.slice(0, kept), script, { now, leaderEpoch: leader.leaderEpoch });
       await follow(context, leader, log, `with new batches ${where}`);
     }
 
     await leader.nextEpoch();
-    leader.logStartOffset = endOf(log) + 21n;
-    const later = scripted(log, 'p3 p3 p3 p3 p3 p3 p2 p3 d1 a1 d- p1', {
+    leader.logStartOffset = endOffsetAfter(log) + 21n;
+    const later = withScript(log, 'p3 p3 p3 p3 p3 p3 p2 p3 d1 a1 d- p1', {
       now,
       leaderEpoch: leader.leaderEpoch,
     });

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { followerFetchMs, holdBack } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
+import { createReplicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { markersApi, readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
@@ -23,7 +23,7 @@ export default defineCase({
     // producer commits. When that broker leads again, it must not report the transaction as aborted.
     const { client, cluster, expect, untestable } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
-    const { topic } = await replicatedTopic(context, { count: 1 });
+    const { topic } = await createReplicatedTopic(context, { count: 1 });
     const writer = await TxnWriter.open(context, topic, 'writer');
     const first = await writer.add(1);
     const connection = await client.connect(old);

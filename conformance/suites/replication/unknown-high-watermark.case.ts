@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { reorder } from '../../testkit/admin/elections.ts';
+import { reorderReplicas } from '../../testkit/admin/elections.ts';
 import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { followerFetchMs, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
@@ -8,13 +8,13 @@ import {
   type PartitionState,
   partitionState,
   readUpTo,
+  recordValues,
   untilInSync,
   untilLeader,
-  valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { untilStored } from '../../testkit/files/partition-directory.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { untilBatchesOnDisk } from '../../testkit/files/partition-directory.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** The longest wait for an election. It allows 900 Metadata requests. */
 const electionMs = 89_900;
@@ -42,7 +42,7 @@ export default defineCase({
     await untilInSync(client, topic, cluster.nodes);
     await cluster.cut(first, next);
     await storeAtLeader(client, topic, 1, 'a');
-    await untilStored(context, last, topic);
+    await untilBatchesOnDisk(context, last, topic);
 
     // The last replica has the record, and learns nothing more.
     await cluster.cut(first, last);
@@ -68,7 +68,7 @@ export default defineCase({
     await cluster.stop(next, 'kill');
     await untilLeader(context, topic, [last], 'ELE-001');
     const read = await readUpTo(client, topic, 1n, { connection: await client.connect(last) });
-    expect('REP-001', valuesOf(read), 'records at the last replica', 'records').equals(['a0']);
+    expect('REP-001', recordValues(read), 'records at the last replica', 'records').equals(['a0']);
   },
 
   fallback: {
@@ -89,8 +89,8 @@ export default defineCase({
       const topic = topicName();
       await client.createTopic(topic, { replicas });
       await untilInSync(client, topic, replicas);
-      await client.store(topic, 0, await aBatch(client, 'a'));
-      if (followsFirst) await reorder(client, topic, [next, ...replicas.filter((id) => id !== next)]);
+      await client.store(topic, 0, await oneRecordBatch(client, 'a'));
+      if (followsFirst) await reorderReplicas(client, topic, [next, ...replicas.filter((id) => id !== next)]);
       const connection = await client.connect(first);
       await cluster.pause(last);
       await storeAtLeader(client, topic, 1, 'b');
@@ -100,7 +100,7 @@ export default defineCase({
       await cluster.pause(next);
       await client.sleep(followerFetchMs);
       await cluster.resume(last);
-      const committed = valuesOf(await readUpTo(client, topic, 2n, { connection }));
+      const committed = recordValues(await readUpTo(client, topic, 2n, { connection }));
       if (committed.length < 2 || !hasIsr(cluster.nodes)(await partitionState(client, topic)))
         untestable('the record was not committed while all replicas were in the ISR');
       // With two elections it first follows a leader from which it gets nothing.
@@ -114,8 +114,8 @@ export default defineCase({
         replicas.filter((id) => id !== killed),
         'ELE-001',
       );
-      const { baseOffset } = await client.store(topic, 0, await aBatch(client, 'c'));
-      const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+      const { baseOffset } = await client.store(topic, 0, await oneRecordBatch(client, 'c'));
+      const read = recordValues(await readUpTo(client, topic, baseOffset + 1n));
       expect('REP-001', read, 'records at the new leader', 'log').equals([...committed, 'c']);
     },
   },

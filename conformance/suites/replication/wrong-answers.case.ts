@@ -5,7 +5,7 @@ import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { batch, concat } from '../../testkit/records/batches.ts';
-import { message } from '../../testkit/records/legacy-messages.ts';
+import { encodeMessage } from '../../testkit/records/legacy-messages.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 
 /** Builds the batch that the follower needs next, at offset 2. `spec` replaces fields of its header. */
@@ -15,7 +15,7 @@ const next = (spec: BatchSpec = {}, count = 1): Uint8Array =>
 /** Records that a follower with the offsets 0 and 1 must not append. */
 const damaged: Readonly<Record<string, Uint8Array>> = {
   'a wrong checksum': next({ crc: 1 }),
-  'an old message with a wrong checksum': message(1, { offset: 2n, value: 'next', crc: 1 }),
+  'an old message with a wrong checksum': encodeMessage(1, { offset: 2n, value: 'next', crc: 1 }),
   'format 3': next({ magic: 3 }),
   'format −1': next({ magic: -1 }),
   'a length of 13': next({ batchLength: 13 }),

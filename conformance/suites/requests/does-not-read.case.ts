@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { expectFrame } from '../../testkit/records/replies.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch } from '../../testkit/records/waiting-fetch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     await client.createTopic(topic);
     // The responses stay large if the broker compresses them.
     const value = Uint8Array.from({ length: valueBytes }, () => random(256));
-    await client.store(topic, 0, await aBatch(client, value));
+    await client.store(topic, 0, await oneRecordBatch(client, value));
     const version = client.version('Fetch', 12);
     const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n });
     const requests = Array.from({ length: fetches }, (_, correlationId) => {

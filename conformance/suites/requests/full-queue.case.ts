@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 const clients = 30;
 const requestsEach = 5;
@@ -17,7 +17,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
 
-    const records = await aBatch(client, new Uint8Array(20_000));
+    const records = await oneRecordBatch(client, new Uint8Array(20_000));
 
     const connections = await Promise.all(Array.from({ length: clients }, () => client.connect()));
     for (let i = 0; i < requestsEach; i++) {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/leaves-before-the-answer',
@@ -14,7 +14,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
 
-    const records = await aBatch(client);
+    const records = await oneRecordBatch(client);
 
     const logEnd = async (): Promise<bigint> => (await client.listOffset(topic, 0, offsetSpec.latest)).offset;
     for (let left = 1n; left <= 5n; left++) {

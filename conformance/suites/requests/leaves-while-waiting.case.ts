@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aBatch, requireWaitingFetch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, requireWaitingFetch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/leaves-while-waiting',
@@ -22,7 +22,7 @@ export default defineCase({
     await requireWaitingFetch(context, leaving.at(-1)!, topic);
     for (const connection of leaving) await connection.close();
     evidence('left', leaving.length);
-    const produced = await client.produce(topic, 0, await aBatch(client));
+    const produced = await client.produce(topic, 0, await oneRecordBatch(client));
     expect('PIPE-006.2', produced.errorCode, 'error code of a Produce after they left').isError('NONE');
     const fetched = await client.fetch(topic, 0, 0n);
     expect('PIPE-006.2', fetched.batches.length, 'batches for another consumer', 'records').equals(1);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, sendFetch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { oneRecordBatch, sendFetch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/one-at-a-time',
@@ -17,7 +17,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
 
-    const records = await aBatch(client);
+    const records = await oneRecordBatch(client);
     const connection = await client.connect();
     for (let offset = 0n; offset < 3n; offset++) {
       await sendFetch(client, connection, { topic, offset, maxWaitMs: 250 });

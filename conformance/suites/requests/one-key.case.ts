@@ -3,7 +3,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { same } from '../../driver/checks/values.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { together } from '../../testkit/cluster/together.ts';
+import { sendConcurrently } from '../../testkit/cluster/send-concurrently.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Write, writers, writes } from './writes-to-one-key.ts';
 
@@ -34,7 +34,7 @@ async function runRow(
     // A connection that the broker has yet to accept would come after the others.
     for (const connection of connections) await connection.call('Metadata', { topics: [] });
     const bodies = writers.map(bodyOf);
-    const responses = isTogether ? await together(connections, write.api, version, bodies) : [];
+    const responses = isTogether ? await sendConcurrently(connections, write.api, version, bodies) : [];
     for (const body of bodies.slice(responses.length))
       responses.push(await connections[0]!.request(write.api, version, body));
     for (const connection of connections) await connection.close();

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'requests/readable-responses',
@@ -15,7 +15,7 @@ export default defineCase({
       expect('PIPE-011', await connection.receive(), 'the reply to ApiVersions')
         .isAnswer()
         .orStop();
-      await connection.send('Metadata', version, byName(version, []));
+      await connection.send('Metadata', version, metadataRequest(version, []));
       expect('PIPE-011', await connection.receive(), 'the reply to Metadata').isAnswer();
     });
   },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { readFetch } from '../../driver/client/data-requests.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { longWaitMs, oneRecordBatch, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 const waiting = 50;
 
@@ -27,7 +27,7 @@ export default defineCase({
       const reply = await other.tryRequest('Metadata', metadata, { topics: [] }, { timeoutMs: patienceMs });
       expect('PIPE-002', reply, `Metadata while ${waiting} Fetch requests wait`).isAnswer().orStop();
     }
-    await client.store(topic, 0, await aBatch(client));
+    await client.store(topic, 0, await oneRecordBatch(client));
     for (const [i, connection] of consumers.entries()) {
       const reply = await connection.receive(patienceMs);
       if (reply.kind !== 'answer')

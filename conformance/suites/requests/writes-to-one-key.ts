@@ -8,10 +8,10 @@ import { same } from '../../driver/checks/values.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { produceBody } from '../../driver/client/data-requests.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
-import { SET, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
-import { partitionsOf } from '../../testkit/admin/create-partitions.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { SET, TOPIC, topicConfigValues } from '../../testkit/admin/configs.ts';
+import { partitionCountOf } from '../../testkit/admin/create-partitions.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
+import { topicsToCommit } from '../../testkit/groups/commits.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -96,7 +96,7 @@ export const writes: readonly Write[] = [
       const member = { groupId, memberId: '', generationIdOrMemberEpoch: -1 };
       const done = await send(
         client.version('OffsetCommit', 8),
-        (writer) => ({ ...member, topics: offsetsOf(topic, writer, 7n) }),
+        (writer) => ({ ...member, topics: topicsToCommit(topic, writer, 7n) }),
         await client.coordinatorOf('group', groupId),
       );
       const found = [];
@@ -111,7 +111,7 @@ export const writes: readonly Write[] = [
     async run(client, topic, send) {
       const { replicationFactor } = client;
       const done = await send(client.version('CreateTopics', 7), (writer) => ({
-        topics: [aTopic(topic, { numPartitions: writer + 1, replicationFactor })],
+        topics: [newTopic(topic, { numPartitions: writer + 1, replicationFactor })],
         timeoutMs,
       }));
       return { found: done.length, expected: 1 };
@@ -127,7 +127,7 @@ export const writes: readonly Write[] = [
         topics: [{ name: topic, count: countOf(writer), assignments: null }],
         timeoutMs,
       }));
-      return await settled(client, countOf(highest!.writer), () => partitionsOf(client, topic));
+      return await settled(client, countOf(highest!.writer), () => partitionCountOf(client, topic));
     },
   },
   {
@@ -142,7 +142,7 @@ export const writes: readonly Write[] = [
       });
       const names = done.map(({ writer }) => settings[writer]!);
       const expected = Object.fromEntries(names.map((name) => [name, settingValue]));
-      return await settled<unknown>(client, expected, () => valuesOf(client, topic, names));
+      return await settled<unknown>(client, expected, () => topicConfigValues(client, topic, names));
     },
   },
 ];

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { allBrokers, setBrokerConfigs, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
-import { afterRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
+import {
+  clusterDefaultResource,
+  setBrokerConfigs,
+  TOPIC,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
+import { afterRetention, dayMs, earliestOffset, produceAged } from '../../testkit/records/retention.ts';
 
 const limit = '2000000';
 
@@ -23,12 +28,12 @@ export default defineCase({
     await client.createTopic(topic, { subjectDefaults: true });
     await produceAged(context, topic, [10n * dayMs]);
 
-    await setBrokerConfigs(client, allBrokers, { 'message.max.bytes': limit });
+    await setBrokerConfigs(client, clusterDefaultResource, { 'message.max.bytes': limit });
     await waitForConfig(client, 'CFG-022', [TOPIC, topic, 'max.message.bytes'], limit);
     await afterRetention(context);
     expect(
       'RET-012',
-      await earliest(context, topic),
+      await earliestOffset(context, topic),
       'earliest offset of a record of 10 days, with a retention of 30',
       { compares: 'log-start', key: 'log-start' },
     ).equals(0n);

@@ -4,7 +4,7 @@
  */
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { readSegments } from '../../testkit/files/partition-directory.ts';
 import { afterRetention, createForRetention, produceAged } from '../../testkit/records/retention.ts';
 
 export default defineCase({
@@ -19,7 +19,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     const disk = cluster.disk(cluster.nodes[0]!);
-    const bases = async (): Promise<bigint[]> => (await segmentsOf(disk, topic)).map(({ base }) => base);
+    const bases = async (): Promise<bigint[]> => (await readSegments(disk, topic)).map(({ base }) => base);
     await createForRetention(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
     await produceAged(context, topic, [0n, 0n, 0n, 0n, 0n]);
     await afterRetention(context);

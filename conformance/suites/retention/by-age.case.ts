@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
 import {
@@ -8,7 +8,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -20,7 +20,7 @@ async function withOldFirstBatch(context: CaseContext): Promise<string | undefin
   await createForRetention(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
   const now = await wallClock(client);
   for (const age of [2n * dayMs, 0n]) await client.store(topic, 0, batch(records(1, now - age)));
-  const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['retention.ms', SET, String(dayMs)]]]]);
+  const [errorCode] = await changeConfigs(client, [[TOPIC, topic, [['retention.ms', SET, String(dayMs)]]]]);
   return errorCode === NONE ? topic : undefined;
 }
 
@@ -48,7 +48,7 @@ export default defineCase({
     const twoBatches = await withOldFirstBatch(context);
     await afterRetention(context, 'age');
 
-    const found = await earliest(context, topic);
+    const found = await earliestOffset(context, topic);
     // A broker that deletes single records has also removed the old one at offset 2.
     const start = found === 3n ? found : 2n;
     expect('RET-001.1', found, 'earliest offset', 'log-start').equals(start);
@@ -69,7 +69,7 @@ export default defineCase({
     if (twoBatches !== undefined)
       expect(
         'RET-001.1',
-        await earliest(context, twoBatches),
+        await earliestOffset(context, twoBatches),
         'earliest offset with a young batch after an old one',
         'log-start',
       ).atMost(1n);

@@ -3,7 +3,7 @@ import {
   afterRetention,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -24,6 +24,6 @@ export default defineCase({
     await afterRetention(context, 'age');
 
     const what = 'earliest offset of new records that were sent with old timestamps';
-    context.expect('RET-001.1', await earliest(context, topic), what, 'log-start').equals(0n);
+    context.expect('RET-001.1', await earliestOffset(context, topic), what, 'log-start').equals(0n);
   },
 });

@@ -4,7 +4,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/delete-records-refused',
@@ -28,9 +28,11 @@ export default defineCase({
       const ofCompacted = await code(topic, 0);
       if (expect('DRC-005', ofCompacted, 'a compacted topic', 'error').notEquals(NONE).passed)
         expect('DRC-011', ofCompacted, 'a compacted topic').isError('POLICY_VIOLATION');
-      expect('DRC-005.1', await earliest(context, topic), 'earliest offset of the compacted topic').equals(
-        0n,
-      );
+      expect(
+        'DRC-005.1',
+        await earliestOffset(context, topic),
+        'earliest offset of the compacted topic',
+      ).equals(0n);
     });
     const missing = 'UNKNOWN_TOPIC_OR_PARTITION';
     await independently(context, async () => {

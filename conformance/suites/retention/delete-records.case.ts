@@ -5,9 +5,9 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { logStartOf, offsetsOf } from '../../testkit/records/fetches.ts';
+import { logStartOf, offsetsInResponse } from '../../testkit/records/fetches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 const maxInt64 = 2n ** 63n - 1n;
 
@@ -32,7 +32,9 @@ export default defineCase({
       const { errorCode, lowWatermark } = await deleteRecords(client, topic, target, { version });
       expect('DRC-001.1', errorCode, `error code of a deletion up to ${target}`).isError('NONE');
       expect('DRC-001.2', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
-      expect('DRC-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(target);
+      expect('DRC-001.1', await earliestOffset(context, topic), 'earliest offset', 'log-start').equals(
+        target,
+      );
       const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
       if (lowWatermark >= target) expect('LOF-002.1', offset, 'offset of −2', 'offset').equals(target);
       const below = await client.fetch(topic, 0, target - 1n);
@@ -49,12 +51,15 @@ export default defineCase({
         `error code and log start of a fetch at ${target}`,
         ['error'],
       ).equals([NONE, target]);
-      expect('DRC-001.3', offsetsOf(at).includes(target), `it returns record ${target}`, 'records').equals(
-        target < 12n,
-      );
+      expect(
+        'DRC-001.3',
+        offsetsInResponse(at).includes(target),
+        `it returns record ${target}`,
+        'records',
+      ).equals(target < 12n);
       await context.eachExample(target === 7n ? [7n, 0n] : [], async (again) => {
         const repeated = await deleteRecords(client, topic, again, { version });
-        const answer = [repeated.errorCode, repeated.lowWatermark, await earliest(context, topic)];
+        const answer = [repeated.errorCode, repeated.lowWatermark, await earliestOffset(context, topic)];
         expect('DRC-003', answer, `error, low watermark and start after another deletion up to ${again}`, [
           'error',
         ]).equals([0, 7n, 7n]);
@@ -69,13 +74,13 @@ export default defineCase({
       return name;
     };
     await eachRefusal(context, prepare, [13n, maxInt64, -2n, -maxInt64], async (wrong, name) => {
-      const start = await earliest(context, name);
+      const start = await earliestOffset(context, name);
       const refused = await invalidRequest(
         'DRC-004',
         'DeleteRecords',
         deleteRecords(client, name, wrong, { version }),
       );
-      const answer = [refused.errorCode, await earliest(context, name)];
+      const answer = [refused.errorCode, await earliestOffset(context, name)];
       expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
         compares: ['error'],
         api: 'DeleteRecords',
@@ -90,7 +95,7 @@ export default defineCase({
     await client.createTopic(other);
     await client.store(other, 0, batch(records(5, await wallClock(client))));
     const all = await deleteRecords(client, other, -1n, { version });
-    const answer = [all.errorCode, all.lowWatermark, await earliest(context, other)];
+    const answer = [all.errorCode, all.lowWatermark, await earliestOffset(context, other)];
     expect('DRC-004.2', answer, 'error, low watermark and start after a deletion up to -1', ['error']).equals(
       [0, 5n, 5n],
     );

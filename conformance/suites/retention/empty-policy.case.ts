@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { afterRetention, dayMs, earliest } from '../../testkit/records/retention.ts';
+import { afterRetention, dayMs, earliestOffset } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/empty-policy',
@@ -19,13 +19,13 @@ export default defineCase({
     await client.createTopic(topic, { configs });
     await client.store(topic, 0, batch(records(3, (await wallClock(client)) - 2n * dayMs)));
     await afterRetention(context, 'age');
-    expect('RET-015.1', await earliest(context, topic), 'earliest offset', 'log-start')
+    expect('RET-015.1', await earliestOffset(context, topic), 'earliest offset', 'log-start')
       .equals(0n)
       .orStop();
     await deleteRecords(client, topic, 2n);
     expect(
       'RET-015.2',
-      await earliest(context, topic),
+      await earliestOffset(context, topic),
       'earliest offset after DeleteRecords',
       'log-start',
     ).equals(2n);

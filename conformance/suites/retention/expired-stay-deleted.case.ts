@@ -4,7 +4,7 @@ import {
   afterRetention,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -25,12 +25,14 @@ export default defineCase({
     await createForRetention(context, topic, { 'retention.ms': String(dayMs) });
     await produceAged(context, topic, [2n * dayMs, 2n * dayMs, 0n]);
     await afterRetention(context, 'age');
-    const before = await earliest(context, topic);
+    const before = await earliestOffset(context, topic);
     evidence('deleted', Number(before));
 
     const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
-    expect('RET-007', await earliest(context, topic), 'log start offset after the restart').equals(before);
+    expect('RET-007', await earliestOffset(context, topic), 'log start offset after the restart').equals(
+      before,
+    );
   },
 });

@@ -3,7 +3,7 @@ import {
   afterRetention,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -24,7 +24,7 @@ export default defineCase({
     await afterRetention(context);
     expect(
       'RET-004',
-      await earliest(context, topic),
+      await earliestOffset(context, topic),
       'earliest offset if the second segment has a future timestamp',
       'time',
     ).equals(1n);

@@ -7,7 +7,7 @@ import {
   afterRetention,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -34,7 +34,7 @@ export default defineCase({
       const end = (await client.listOffset(topic, 0, offsetSpec.latest)).offset;
       expect(
         'RET-006',
-        [await earliest(context, topic), end],
+        [await earliestOffset(context, topic), end],
         `start and end after ${count} old segments`,
       ).equals([BigInt(count), BigInt(count)]);
       const next = await client.produce(topic, 0, batch(records(1, await wallClock(client))));

@@ -6,7 +6,7 @@ import { createInSmallSegments } from '../../testkit/files/partition-directory.t
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
-import { afterRetention, earliest } from '../../testkit/records/retention.ts';
+import { afterRetention, earliestOffset } from '../../testkit/records/retention.ts';
 
 const [segmentBytes, batchBytes, batches, fetches] = [1_100_000, 500_000, 16, 6];
 
@@ -37,7 +37,7 @@ export default defineCase({
     }
     await deleteRecords(client, topic, BigInt(batches - 1));
     await afterRetention(context);
-    expect('RET-008.1', await earliest(context, topic), 'earliest offset').equals(BigInt(batches - 1));
+    expect('RET-008.1', await earliestOffset(context, topic), 'earliest offset').equals(BigInt(batches - 1));
     for (let at = 0; at < fetches; at++) {
       const reply = await connection.receive(60_000);
       const response = expectResponse(

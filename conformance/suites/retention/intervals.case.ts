@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { namesIn } from '../../testkit/files/partition-directory.ts';
-import { createForRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
+import { listDirectory } from '../../testkit/files/partition-directory.ts';
+import { createForRetention, dayMs, earliestOffset, produceAged } from '../../testkit/records/retention.ts';
 
 const [intervalMs, delayMs] = [4_000, 3_000];
 
@@ -11,7 +11,7 @@ async function expire(context: CaseContext, topic: string): Promise<{ beforeMs: 
   await produceAged(context, topic, [2n * dayMs, 0n]);
   const look = async (): Promise<bigint> => {
     const { monotonicMs } = await client.now();
-    const start = await earliest(context, topic);
+    const start = await earliestOffset(context, topic);
     if (start === 0n) beforeMs = monotonicMs;
     return start;
   };
@@ -54,7 +54,9 @@ export default defineCase({
     const askedMs = (await client.now()).monotonicMs;
     await client.deleteTopic(first);
     const look = async () =>
-      (await namesIn(cluster.disk(cluster.nodes[0]!), '.')).filter((name) => name.startsWith(`${first}-0`));
+      (await listDirectory(cluster.disk(cluster.nodes[0]!), '.')).filter((name) =>
+        name.startsWith(`${first}-0`),
+      );
     expect(
       'LOG-019',
       await client.eventually(look, ({ length }) => length === 0),

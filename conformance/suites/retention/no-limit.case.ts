@@ -4,7 +4,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -36,7 +36,7 @@ export default defineCase({
     await afterRetention(context, 'age');
     await context.eachExample(topics, async ([name, ms, bytes, start]) => {
       const at = `earliest offset with retention.ms=${ms} and retention.bytes=${bytes}`;
-      expect('RET-005', await earliest(context, topicName(name)), at, 'log-start').equals(start);
+      expect('RET-005', await earliestOffset(context, topicName(name)), at, 'log-start').equals(start);
     });
   },
 });

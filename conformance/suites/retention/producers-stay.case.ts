@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { afterRetention, createForRetention, earliest } from '../../testkit/records/retention.ts';
+import { afterRetention, createForRetention, earliestOffset } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/producers-stay',
@@ -30,7 +30,7 @@ export default defineCase({
     await send(2);
     await deleteRecords(client, topic, -1n);
     await afterRetention(context);
-    expect('DRC-006', await earliest(context, topic), 'earliest offset').equals(4n);
+    expect('DRC-006', await earliestOffset(context, topic), 'earliest offset').equals(4n);
     expect('DRC-006', await send(2), 'a batch that was there before').equals([0, 2n]);
     expect('DRC-006', await send(4), 'the next batch').equals([0, 4n]);
   },

@@ -9,7 +9,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
   produceAged,
 } from '../../testkit/records/retention.ts';
 
@@ -90,15 +90,15 @@ export default defineCase({
       await produceAged(context, topic, agesMs);
       if (deletedBelow === undefined) continue;
       const { errorCode } = await deleteRecords(client, topic, deletedBelow);
-      if (errorCode !== NONE && (await earliest(context, topic)) < deletedBelow)
+      if (errorCode !== NONE && (await earliestOffset(context, topic)) < deletedBelow)
         untestable(`DeleteRecords returned ${errorText(errorCode)}`);
     }
     await afterRetention(context);
     await context.eachExample(Object.entries(scenarios), async ([name, { requirement, start }]) => {
       // The order of the rules is free, so a broker may need one check for each.
-      if ((await earliest(context, topicName(name))) < start) await afterRetention(context);
+      if ((await earliestOffset(context, topicName(name))) < start) await afterRetention(context);
       const found = await client.eventually(
-        async () => await earliest(context, topicName(name)),
+        async () => await earliestOffset(context, topicName(name)),
         (offset) => offset >= start,
       );
       expect(requirement, found, `earliest offset of ${name}`, 'log-start').equals(start);

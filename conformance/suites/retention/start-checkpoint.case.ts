@@ -2,11 +2,11 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { PowerLoss } from '../../driver/subject/operations.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
-import { checkpointOffset, logStarts } from '../../testkit/files/partition-directory.ts';
+import { checkpointOffset, logStartFile } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 const config = { 'log.flush.start.offset.checkpoint.interval.ms': '300' };
 /** A wait of several checkpoint intervals. No response shows that a checkpoint was written. */
@@ -20,7 +20,7 @@ async function untilWritten({ client, cluster }: CaseContext, topic: string, sta
   const disk = cluster.disk(cluster.nodes[0]!);
   await client.within(
     60_000,
-    () => checkpointOffset(disk, logStarts, topic),
+    () => checkpointOffset(disk, logStartFile, topic),
     (offset) => offset === start,
     { intervalMs: 300 },
   );
@@ -46,7 +46,7 @@ export default defineCase({
     await untilServed(client, cut);
     expect(
       'DRC-002',
-      await earliest(context, cut),
+      await earliestOffset(context, cut),
       'log start offset after a kill, with a checkpoint',
     ).equals(4n);
     const left = contents(await client.fetchAll(cut, 0, 4n));
@@ -84,7 +84,7 @@ export default defineCase({
         await cluster.stop(node, 'kill', powerLoss);
         await cluster.start(node);
         await untilServed(client, topic);
-        return await earliest(context, topic);
+        return await earliestOffset(context, topic);
       };
 
       await createWithStart(reused);

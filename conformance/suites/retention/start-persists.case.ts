@@ -3,7 +3,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/start-persists',
@@ -21,13 +21,15 @@ export default defineCase({
     await client.store(topic, 0, batch(records(6, await wallClock(client))));
     await deleteRecords(client, topic, 2n); // This offset is inside the only batch.
     expect
-      .undeclared('DRC-001.1', await earliest(context, topic), 'log start offset before the restart')
+      .undeclared('DRC-001.1', await earliestOffset(context, topic), 'log start offset before the restart')
       .equals(2n)
       .orStop();
 
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
-    expect('RET-007', await earliest(context, topic), 'log start offset after a clean restart').equals(2n);
+    expect('RET-007', await earliestOffset(context, topic), 'log start offset after a clean restart').equals(
+      2n,
+    );
     const below = await client.fetch(topic, 0, 1n);
     expect('DRC-002', below.errorCode, 'error code of a Fetch below the start').isError(
       'OFFSET_OUT_OF_RANGE',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { steadyReplicas } from '../../testkit/admin/move-leader.ts';
+import { longLagSettings } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -11,7 +11,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
 } from '../../testkit/records/retention.ts';
 
 export default defineCase({
@@ -23,7 +23,7 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0 },
   waitsFor: ['retention'],
   // The follower that gets nothing must stay in the ISR.
-  optionalConfig: steadyReplicas,
+  optionalConfig: longLagSettings,
   destructive: true,
   minEvidence: { kept: 1, deleted: 1 },
 
@@ -44,7 +44,7 @@ export default defineCase({
     if ((await offsetAt(client, topic, 0, 'latest')) !== 0n)
       untestable('the records are committed without the follower');
     await afterRetention(context);
-    const start = async (): Promise<bigint> => await earliest(context, topic);
+    const start = async (): Promise<bigint> => await earliestOffset(context, topic);
     expect('RET-003', await start(), 'log start offset while the follower has no record', 'log-start').equals(
       0n,
     );

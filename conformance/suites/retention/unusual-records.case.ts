@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
-import { earliest } from '../../testkit/records/retention.ts';
+import { earliestOffset } from '../../testkit/records/retention.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
-import { anyTime, roomForAnyRow, storeUnusual } from '../../testkit/records/unusual-records.ts';
+import { anyTimestampSettings, roomForAnyRow, storeUnusual } from '../../testkit/records/unusual-records.ts';
 
 /** The limits that do not depend on the timestamps of the producer. */
 const limits = [
@@ -26,15 +26,15 @@ export default defineCase({
       const topic = topicName(name);
       const segmentBytes = await createInSeveralSegments(context, topic, roomForAnyRow, {
         configs: { 'cleanup.policy': 'delete', ...limit },
-        optionalConfigs: anyTime,
+        optionalConfigs: anyTimestampSettings,
       });
       await storeUnusual(context, topic);
       const { baseOffset } = await client.store(topic, 0, sizedBatch(segmentBytes, await wallClock(client)));
 
       const start = await client.eventually(
-        () => earliest(context, topic),
+        () => earliestOffset(context, topic),
         (offset) => offset >= baseOffset,
-        { timeoutMs: 1_000 + patienceFor(cluster.waits.retentionMs), intervalMs: 250 },
+        { timeoutMs: 1_000 + backgroundTimeoutMs(cluster.waits.retentionMs), intervalMs: 250 },
       );
       expect(id, start, `earliest offset after retention by ${name}`, 'log-start').atLeast(baseOffset);
     });

@@ -10,7 +10,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
 } from '../../testkit/records/retention.ts';
 
 export default defineCase({
@@ -36,7 +36,7 @@ export default defineCase({
     }
     await afterRetention(context, 'age');
     await afterRetention(context, 'size');
-    expect('RET-011', await earliest(context, topic), 'earliest offset', 'log-start').equals(0n);
+    expect('RET-011', await earliestOffset(context, topic), 'earliest offset', 'log-start').equals(0n);
     const kept = contents(await client.fetchAll(topic, 0));
     expect(
       'RET-011',

@@ -5,7 +5,7 @@ import {
   agedBatchBytes,
   createForRetention,
   dayMs,
-  earliest,
+  earliestOffset,
 } from '../../testkit/records/retention.ts';
 
 const shortMs = 500;
@@ -28,13 +28,13 @@ export default defineCase({
     await afterRetention(context, 'age');
     expect(
       'RET-014',
-      await earliest(context, long),
+      await earliestOffset(context, long),
       'earliest offset with a retention of a day',
       'log-start',
     ).equals(0n);
     expect(
       'RET-014',
-      await earliest(context, short),
+      await earliestOffset(context, short),
       `earliest offset with ${shortMs} ms`,
       'log-start',
     ).atLeast(1n);

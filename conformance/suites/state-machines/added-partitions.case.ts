@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { joinFakeBroker, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfGrowth } from './placing.ts';
 
 const count = 10;
@@ -42,9 +42,9 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     // The order of the registrations is not that of the ids.
-    const { zookeeper } = await joined(context, 905);
-    for (const id of [901, 903]) await joined(context, id);
-    const ids = sorted([...cluster.nodes, 901, 903, 905]);
+    const { zookeeper } = await joinFakeBroker(context, 905);
+    for (const id of [901, 903]) await joinFakeBroker(context, id);
+    const ids = sortedIds([...cluster.nodes, 901, 903, 905]);
     const rows: readonly (readonly [first: readonly number[], before: number])[] = [
       [[node], 1],
       [[901, 905], 1],
@@ -56,7 +56,7 @@ export default defineCase({
     await context.eachExample(rows.entries(), async ([at, [first, before]]) => {
       const topic = topicName(String(at));
       const existing = Array.from({ length: before }, (_, partition) => (partition === 0 ? first : [903]));
-      await createAssigned({ client, zookeeper }, topic, existing);
+      await createTopicByZnode({ client, zookeeper }, topic, existing);
       const what = `${before} partitions, of which the first is on ${first.join(', ')}`;
       expect('STM-024', await errorOfGrowth(client, topic, count), `error code after ${what}`).isError(
         'NONE',
@@ -68,7 +68,7 @@ export default defineCase({
     });
 
     const name = topicName('assigned');
-    await createAssigned({ client, zookeeper }, name, [[901, 903]]);
+    await createTopicByZnode({ client, zookeeper }, name, [[901, 903]]);
     await context.eachExample([[901], [901, 903, 905], [901, 901]], async (brokerIds) => {
       const body = {
         topics: [{ name, count: 2, assignments: [{ brokerIds }] }],

@@ -2,12 +2,12 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import {
-  createAssigned,
-  eventualStored,
-  storedPartition,
-  untilStored,
+  createTopicByZnode,
+  eventualStateZnode,
+  readStateZnode,
+  untilStateZnode,
 } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const leader = 901;
@@ -29,9 +29,9 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[leader, node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[leader, node]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
-    let before = await untilStored({ client, zookeeper }, topic, 0);
+    let before = await untilStateZnode({ client, zookeeper }, topic, 0);
     const topicId = await client.topicId(topic);
     const alter = async (changed: Tree, brokerEpoch = fake.epoch): Promise<unknown> => {
       const partition = {
@@ -63,14 +63,14 @@ export default defineCase({
     ];
     await context.eachExample(refusals, async ([id, what, name, change, brokerEpoch]) => {
       expect(id, await alter(change(), brokerEpoch), `error code for ${what}`).isError(name);
-      const stored = await storedPartition(zookeeper, topic);
+      const stored = await readStateZnode(zookeeper, topic);
       expect(id, stored, `state after ${what}`, 'cluster-state').equals(before);
       // A request that was accepted has raised the partition epoch, which the next one needs.
       before = stored ?? before;
     });
 
     expect('STM-006', await alter({}), 'error code with the current epochs').isError('NONE');
-    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
+    const after = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
     expect('STM-006', after, 'state after the change').equals({
       ...before,
       isr: [leader],
@@ -79,7 +79,7 @@ export default defineCase({
     const isTold = (requests: readonly NodeRequest[]): boolean =>
       requests.some(
         (request) =>
-          request.api === 'UpdateMetadata' && String(partitionsOf(request)[0]?.isr) === String(leader),
+          request.api === 'UpdateMetadata' && String(requestedPartitions(request)[0]?.isr) === String(leader),
       );
     expect('STM-006', isTold(await fake.eventually(isTold)), 'UpdateMetadata has the new ISR').equals(true);
   },

@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -28,7 +28,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
-    await createAssigned({ client, zookeeper }, topic, [[leader, node, absent]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[leader, node, absent]]);
     const topicId = await client.topicId(topic);
     const sender = { brokerId: leader, brokerEpoch: fake.epoch };
     const alter = async (isr: readonly number[], changed: Tree = {}, id = topicId): Promise<Tree> => {
@@ -44,7 +44,7 @@ export default defineCase({
         },
       ];
       return (
-        onlyRow(
+        onlyPartition(
           (await client.call('AlterPartition', 3, { ...sender, topics: [{ topicId: id, partitions }] }))
             .topics,
         ) ?? {}
@@ -57,7 +57,7 @@ export default defineCase({
       error,
       send: async () => (await alter(...asked)).errorCode,
     });
-    await expectNoEffect(context, async () => await storedPartition(zookeeper, topic), [
+    await expectNoEffect(context, async () => await readStateZnode(zookeeper, topic), [
       refusal('an unknown topic', 'UNKNOWN_TOPIC_ID', [leader], {}, uuidOf('no topic')),
       refusal('an unknown partition', 'UNKNOWN_TOPIC_OR_PARTITION', [leader], { partitionIndex: 1 }),
       refusal('a replica that is not live', 'INELIGIBLE_REPLICA', [leader, absent]),

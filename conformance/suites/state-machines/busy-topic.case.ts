@@ -4,7 +4,7 @@ import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { createAssigned, errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const silent = 901;
@@ -33,8 +33,8 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, silent);
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
-    await createAssigned({ client, zookeeper }, moved, [[node], [node]]);
-    await createAssigned({ client, zookeeper }, deleted, [[node, silent]]);
+    await createTopicByZnode({ client, zookeeper }, moved, [[node], [node]]);
+    await createTopicByZnode({ client, zookeeper }, deleted, [[node, silent]]);
     const znodeOf = async (topic: string): Promise<unknown> =>
       (await zookeeper.get(`/brokers/topics/${topic}`))?.data;
     const grow = async (name: string): Promise<unknown> => {

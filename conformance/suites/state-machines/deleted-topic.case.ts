@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import {
+  acceptingAnswer,
+  FakeZkBroker,
+  noAnswer,
+  requestedPartitions,
+} from '../../testkit/peers/fake-zk-broker.ts';
 
 const follower = 901;
 
@@ -21,7 +26,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, follower]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const settings = `/config/topics/${topic}`;
     await zookeeper.change({ create: settings, data: JSON.stringify({ version: 1, config: {} }) });
@@ -29,8 +34,8 @@ export default defineCase({
 
     type Request = (typeof fake.requests)[number];
     const deletes = (request: Request): boolean =>
-      request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
-    fake.answerTo = (request) => (deletes(request) ? silence : goodAnswer(request));
+      request.api === 'StopReplica' && requestedPartitions(request)[0]?.deletePartition === true;
+    fake.answerTo = (request) => (deletes(request) ? noAnswer : acceptingAnswer(request));
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
     await fake.waitFor(promised('STM-012', 'StopReplica with delete_partition'), (requests) =>
       requests.slice(earlier).some(deletes),
@@ -38,7 +43,7 @@ export default defineCase({
 
     const shown = fake.requests
       .slice(earlier)
-      .map((request) => ({ request, partition: partitionsOf(request)[0] }))
+      .map((request) => ({ request, partition: requestedPartitions(request)[0] }))
       .filter(({ request, partition }) => request.api === 'StopReplica' || partition?.leader === -2)
       .map(({ request, partition }) => `${request.api} ${partition?.deletePartition ?? partition?.leader}`);
     expect('STM-012', [...new Set(shown)], 'requests, and the leader or delete_partition in them').equals([

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, recordValues } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
       expect('STM-021', await zookeeper.children('/brokers/topics'), `topics ${when}`)
         .holds((names: readonly string[]) => names.includes(topic), 'the topic stays')
         .orStop();
-      expect('STM-021', valuesOf(await readUpTo(client, topic, 1n)), `records ${when}`, 'log').equals([
+      expect('STM-021', recordValues(await readUpTo(client, topic, 1n)), `records ${when}`, 'log').equals([
         'kept0',
       ]);
     };

@@ -3,14 +3,14 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
-import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sortedIds } from '../../testkit/cluster/replicas.ts';
 import {
-  createAssigned,
-  eventualStored,
+  createTopicByZnode,
+  eventualStateZnode,
+  readStateZnode,
   statePath,
-  storedPartition,
 } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
+import { acceptingAnswer, FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -26,7 +26,7 @@ const listed = ({ body }: NodeRequest): readonly Tree[] =>
 
 /** Builds the fake broker's successful response in these old versions. */
 function oldAnswer(request: NodeRequest): Tree {
-  if (request.api !== 'LeaderAndIsr' && request.api !== 'StopReplica') return goodAnswer(request);
+  if (request.api !== 'LeaderAndIsr' && request.api !== 'StopReplica') return acceptingAnswer(request);
   const partitionErrors = listed(request).map(({ topicName, partitionIndex }) => ({
     topicName: topicName!,
     partitionIndex: partitionIndex!,
@@ -57,12 +57,12 @@ export default defineCase({
     const registration = jsonOf(await zookeeper.get(`/brokers/ids/${node}`));
     expect('MEM-003', registration.version, 'version of the registration').equals(4);
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
-    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, follower]]);
     const write = async (timeoutMs: number): Promise<number> =>
       (await client.produce(topic, 0, batch(records(1, await wallClock(client))), { timeoutMs })).errorCode;
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
 
-    const shrunk = await eventualStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
+    const shrunk = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
     expect('STM-023', shrunk, 'state after the follower has lagged', 'cluster-state').equals({
       leader: node,
       leaderEpoch: 0,
@@ -94,12 +94,12 @@ export default defineCase({
     const grown = await client.eventually(
       async () => {
         await toLeader.call('Fetch', fetchVersion, { ...atTheEnd, replicaId: follower });
-        return await storedPartition(zookeeper, topic);
+        return await readStateZnode(zookeeper, topic);
       },
       (state) => state?.isr.length === 2,
     );
-    expect('STM-023', sorted(grown?.isr ?? []), 'ISR after it has caught up', 'cluster-state').equals(
-      sorted([node, follower]),
+    expect('STM-023', sortedIds(grown?.isr ?? []), 'ISR after it has caught up', 'cluster-state').equals(
+      sortedIds([node, follower]),
     );
 
     // Name another leader in the znode: the former one must neither overwrite it nor acknowledge records.

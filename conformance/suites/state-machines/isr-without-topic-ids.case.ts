@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventualIsr, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'state-machines/isr-without-topic-ids',
@@ -19,7 +19,7 @@ export default defineCase({
     await cluster.start(follower);
     const { isr } = await eventualIsr(client, topic, [leader, follower]);
     expect('STM-017', isr, 'ISR after the follower has returned', 'cluster-state').equals(
-      sorted([leader, follower]),
+      sortedIds([leader, follower]),
     );
   },
 });

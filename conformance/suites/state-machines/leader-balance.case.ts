@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { reorder } from '../../testkit/admin/elections.ts';
-import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
-import { errorOfProposal, joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import { reorderReplicas } from '../../testkit/admin/elections.ts';
+import { createTopicByZnode, eventualStateZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfProposal, joinFakeBroker } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [leader, atTheLimit, aboveIt, behind] = [901, 902, 903, 904];
 
@@ -22,16 +22,21 @@ export default defineCase({
     // Three fake brokers are preferred leaders of partitions that `leader` leads. With 25 % permitted,
     // `atTheLimit` (one of four) and `behind` (not in the ISR) must not be elected, and `aboveIt` must.
     const { client, expect, topicName } = context;
-    const fake = await joined(context, leader);
-    for (const id of [atTheLimit, aboveIt, behind]) await joined(context, id);
+    const fake = await joinFakeBroker(context, leader);
+    for (const id of [atTheLimit, aboveIt, behind]) await joinFakeBroker(context, id);
     const both = { client, zookeeper: fake.zookeeper };
-    await createAssigned(both, topicName('balanced'), [[atTheLimit], [atTheLimit], [atTheLimit], [aboveIt]]);
+    await createTopicByZnode(both, topicName('balanced'), [
+      [atTheLimit],
+      [atTheLimit],
+      [atTheLimit],
+      [aboveIt],
+    ]);
     /** A topic whose first replica is this broker, and whose leader is another. */
     const unbalanced = async (name: string, first: number): Promise<string> => {
       const topic = topicName(name);
-      await createAssigned(both, topic, [[leader, first]]);
+      await createTopicByZnode(both, topic, [[leader, first]]);
       if (first === behind) await errorOfProposal(client, fake, topic, [leader]);
-      await reorder(client, topic, [first, leader]);
+      await reorderReplicas(client, topic, [first, leader]);
       return topic;
     };
 
@@ -42,7 +47,7 @@ export default defineCase({
     // The second election shows that a whole check has passed.
     for (const partitions of ['two', 'three']) {
       const topic = await unbalanced(partitions, aboveIt);
-      const state = await eventualStored(both, topic, 0, (found) => found.leader === aboveIt);
+      const state = await eventualStateZnode(both, topic, 0, (found) => found.leader === aboveIt);
       expect(
         'STM-031',
         state?.leader,
@@ -53,7 +58,7 @@ export default defineCase({
         .orStop();
     }
     for (const [what, topic] of kept) {
-      const state = await storedPartition(both.zookeeper, topic);
+      const state = await readStateZnode(both.zookeeper, topic);
       expect('STM-031', state?.leader, `leader for a broker ${what}`, 'cluster-state').equals(leader);
     }
   },

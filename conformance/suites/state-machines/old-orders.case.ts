@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
-import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { createTopicByZnode, eventualStateZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
@@ -25,7 +25,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, added);
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
-    await createAssigned({ client, zookeeper }, topic, [[node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node]]);
     const writeAdminZnode = async (path: string, partition: object): Promise<void> => {
       const data = JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...partition }] });
       await zookeeper.change({ create: path, data });
@@ -43,11 +43,11 @@ export default defineCase({
     expect('STM-014', left, `${reassignments} after the reassignment`).isAbsent();
     const { partitions } = jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
     expect('STM-014', partitions, 'replicas').equals({ 0: [added, node] });
-    const before = await storedPartition(zookeeper, topic);
+    const before = await readStateZnode(zookeeper, topic);
     expect('STM-014', before?.leader, 'leader', 'cluster-state').equals(node);
 
     await writeAdminZnode(elections, {});
-    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
+    const after = await eventualStateZnode({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
     expect('STM-015', after?.leader, 'leader after the election', 'cluster-state').equals(added);
     const done = await client.eventually(
       async () => await zookeeper.get(elections),

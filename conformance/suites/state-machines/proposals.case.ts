@@ -3,12 +3,17 @@ import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
-import { joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import {
+  createTopicByZnode,
+  readStateZnode,
+  statePath,
+  untilStateZnode,
+} from '../../testkit/cluster/zk-topics.ts';
+import { joinFakeBroker } from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [leader, follower, lost] = [901, 902, 903];
@@ -25,15 +30,21 @@ export default defineCase({
     // The case acts as three brokers in ZooKeeper mode, of which `lost` leaves, and proposes ISRs with
     // AlterPartition. First come the versions 0 to 2, with and without the lost replica.
     const { client, expect, topicName } = context;
-    const leaving = await joined(context, lost);
+    const leaving = await joinFakeBroker(context, lost);
     const unclean = topicName('unclean');
-    await createAssigned({ client, zookeeper: leaving.zookeeper }, unclean, [[lost, leader, follower]]);
-    const fake = await joined(context, leader);
-    await joined(context, follower);
+    await createTopicByZnode({ client, zookeeper: leaving.zookeeper }, unclean, [[lost, leader, follower]]);
+    const fake = await joinFakeBroker(context, leader);
+    await joinFakeBroker(context, follower);
     await leaving.leave();
     const { zookeeper } = fake;
     const both = { client, zookeeper };
-    await untilStored(both, unclean, 0, (state) => state.leader === -1, promised('FAI-003', 'the leader −1'));
+    await untilStateZnode(
+      both,
+      unclean,
+      0,
+      (state) => state.leader === -1,
+      promised('FAI-003', 'the leader −1'),
+    );
     const alter = async (
       version: number,
       topic: string,
@@ -56,12 +67,12 @@ export default defineCase({
         brokerEpoch: fake.epoch,
         topics: [{ ...named, partitions: [partition] }],
       };
-      return onlyRow((await client.call('AlterPartition', version, body)).topics) ?? {};
+      return onlyPartition((await client.call('AlterPartition', version, body)).topics) ?? {};
     };
 
     await context.eachExample([0, 1, 2], async (version) => {
       const topic = topicName(`version-${version}`);
-      await createAssigned(both, topic, [[leader, follower, lost]]);
+      await createTopicByZnode(both, topic, [[leader, follower, lost]]);
       const refused = await alter(version, topic, [leader, lost]);
       expect('STM-035', refused.errorCode, `error code of version ${version} for a lost replica`).isError(
         version < 2 ? 'OPERATION_NOT_ATTEMPTED' : 'INELIGIBLE_REPLICA',
@@ -73,7 +84,7 @@ export default defineCase({
         `error code, ISR and partition epoch of version ${version}`,
         ['error'],
       ).equals([NONE, [leader], 1]);
-      expect('STM-035', (await storedPartition(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
+      expect('STM-035', (await readStateZnode(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
     });
     await independently(context, async () => {
       const unknown = await alter(1, topicName('unknown'), [leader]);
@@ -91,7 +102,7 @@ export default defineCase({
     await context.eachExample(writes.entries(), async ([at, [what, fields]]) => {
       const topic = topicName(`written-${at}`);
       const path = statePath(topic);
-      await createAssigned(both, topic, [[leader, follower]]);
+      await createTopicByZnode(both, topic, [[leader, follower]]);
       await zookeeper.change({
         set: path,
         data: JSON.stringify({ ...jsonOf(await zookeeper.get(path)), ...fields }),
@@ -109,7 +120,7 @@ export default defineCase({
     // After an unclean election the leader is recovering (state 1), and may add no follower until it has
     // reported the end of that (state 0).
     mustSucceed('ElectLeaders', await errorOfElection(client, unclean, 'unclean'));
-    const { leaderEpoch, partitionEpoch } = (await storedPartition(zookeeper, unclean))!;
+    const { leaderEpoch, partitionEpoch } = (await readStateZnode(zookeeper, unclean))!;
     const rows: readonly (readonly [
       what: string,
       isr: readonly number[],

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
-import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
+import { joinFakeBroker, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfPlacement } from './placing.ts';
 
 const fakeBrokers: readonly (readonly [id: number, rack: string])[] = [
@@ -24,11 +24,11 @@ export default defineCase({
     // Racks a, b and c have different numbers of brokers; the real ones are in b. Each new partition must use
     // as many racks as it can. When a broker without a rack has registered, no topic can be placed.
     const { client, cluster, expect, topicName } = context;
-    for (const [id, rack] of fakeBrokers.slice(1)) await joined(context, id, rack);
-    const { zookeeper } = await joined(context, ...fakeBrokers[0]!);
+    for (const [id, rack] of fakeBrokers.slice(1)) await joinFakeBroker(context, id, rack);
+    const { zookeeper } = await joinFakeBroker(context, ...fakeBrokers[0]!);
     const rackOf = new Map([...fakeBrokers, ...cluster.nodes.map((node) => [node, 'b'] as const)]);
     // The racks take turns, each with its next broker by id.
-    const byRack = [[901, 902, 904], sorted(cluster.nodes), [903, 905]];
+    const byRack = [[901, 902, 904], sortedIds(cluster.nodes), [903, 905]];
     const turns = Math.max(...byRack.map(({ length }) => length));
     const order = Array.from({ length: turns }, (_, turn) => byRack.flatMap((ids) => ids[turn] ?? [])).flat();
 
@@ -52,7 +52,7 @@ export default defineCase({
       );
     });
 
-    await joined(context, 906, null);
+    await joinFakeBroker(context, 906, null);
     const refused = topicName('refused');
     const errorCode = await errorOfPlacement(client, refused, 1, 1);
     expect('STM-026', errorCode, 'error code while one broker has no rack').isError('UNKNOWN_SERVER_ERROR');

@@ -2,10 +2,15 @@ import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
-import { errorOfProposal, isDeleted, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import { errorOfReassignment, listedReassignment } from '../../testkit/admin/reassignments.ts';
+import { sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createTopicByZnode, readStateZnode, untilStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import {
+  errorOfProposal,
+  getsStopReplica,
+  isTopicZnodeDeleted,
+  joinFakeBroker,
+} from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [a, b, c] = [901, 902, 903];
@@ -24,28 +29,28 @@ export default defineCase({
     // moves its reassignment on by proposing ISRs with AlterPartition (`errorOfProposal`).
     const { client, expect, topicName } = context;
     const [leader, second, third] = [
-      await joined(context, a),
-      await joined(context, b),
-      await joined(context, c),
+      await joinFakeBroker(context, a),
+      await joinFakeBroker(context, b),
+      await joinFakeBroker(context, c),
     ];
     const { zookeeper } = second;
     const both = { client, zookeeper };
     const created = async (name: string): Promise<string> => {
       const topic = topicName(name);
-      await createAssigned(both, topic, [[a]]);
+      await createTopicByZnode(both, topic, [[a]]);
       return topic;
     };
     /** Returns [replicas, adding replicas, removing replicas, leader, ISR] as ZooKeeper has them. */
     const stored = async (topic: string): Promise<unknown> => {
       // The controller answers this when it has done its earlier work.
-      await inProgress(client, topic);
+      await listedReassignment(client, topic);
       const znode = jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
       const lists = [znode.partitions, znode.adding_replicas, znode.removing_replicas];
-      const state = await storedPartition(zookeeper, topic);
+      const state = await readStateZnode(zookeeper, topic);
       return [
         ...lists.map((list) => (list as Tree | undefined)?.['0'] ?? []),
         state?.leader,
-        sorted(state?.isr ?? []),
+        sortedIds(state?.isr ?? []),
       ];
     };
 
@@ -62,11 +67,13 @@ export default defineCase({
     expect('STM-027', await stored(moved), 'partition with both in sync', 'cluster-state')
       .equals([[c, b], [], [], c, [b, c]])
       .orStop();
-    expect('STM-027', await isStopped(leader, moved, true), 'the removed replica is deleted').equals(true);
+    expect('STM-027', await getsStopReplica(leader, moved, true), 'the removed replica is deleted').equals(
+      true,
+    );
 
     const kept = await created('kept');
     await errorOfReassignment(client, kept, [b, a]);
-    const during = await storedPartition(zookeeper, kept);
+    const during = await readStateZnode(zookeeper, kept);
     await errorOfProposal(client, leader, kept, [a, b]);
     expect('STM-027', await stored(kept), 'partition whose leader stays', 'cluster-state').equals([
       [b, a],
@@ -75,7 +82,7 @@ export default defineCase({
       a,
       [a, b],
     ]);
-    const after = await storedPartition(zookeeper, kept);
+    const after = await readStateZnode(zookeeper, kept);
     expect('STM-027', after?.leaderEpoch, 'its leader epoch', 'cluster-state').atLeast(
       (during?.leaderEpoch ?? 0) + 1,
     );
@@ -83,7 +90,7 @@ export default defineCase({
     const lagging = await created('lagging');
     await errorOfReassignment(client, lagging, [a, b]);
     await errorOfProposal(client, leader, lagging, [a, b]);
-    await inProgress(client, lagging);
+    await listedReassignment(client, lagging);
     await errorOfProposal(client, leader, lagging, [a]);
     await errorOfReassignment(client, lagging, [b, c]);
     await errorOfProposal(client, leader, lagging, [a, c]);
@@ -104,7 +111,9 @@ export default defineCase({
       a,
       [a],
     ]);
-    expect('STM-028', await isStopped(second, replaced, true), 'the first target is deleted').equals(true);
+    expect('STM-028', await getsStopReplica(second, replaced, true), 'the first target is deleted').equals(
+      true,
+    );
     await errorOfReassignment(client, replaced, null);
     expect('STM-028', await stored(replaced), 'partition after the cancellation').equals([
       [a],
@@ -113,7 +122,9 @@ export default defineCase({
       a,
       [a],
     ]);
-    expect('STM-028', await isStopped(third, replaced, true), 'the second target is deleted').equals(true);
+    expect('STM-028', await getsStopReplica(third, replaced, true), 'the second target is deleted').equals(
+      true,
+    );
 
     // The admin znode lists three reassignments and an unknown topic. Each entry must go when it ends.
     const listed = [await created('ended'), await created('changed'), await created('cancelled')];
@@ -149,23 +160,23 @@ export default defineCase({
     // A topic that is deleted during its reassignment must be gone when that has ended.
     const body = { topicNames: [changed], timeoutMs: 500 };
     await client.call('DeleteTopics', client.version('DeleteTopics', 5), body);
-    await inProgress(client, changed);
+    await listedReassignment(client, changed);
     // A controller that has begun the deletion at once has taken the leader away.
-    if ((await storedPartition(zookeeper, changed))?.leader === a)
+    if ((await readStateZnode(zookeeper, changed))?.leader === a)
       await errorOfProposal(client, leader, changed, [a, c]);
     expect(
       'STM-030',
-      await isDeleted(client, [leader, third], changed),
+      await isTopicZnodeDeleted(client, [leader, third], changed),
       'deleted after the reassignment',
     ).equals(true);
 
     const leaderless = await created('leaderless');
     await errorOfReassignment(client, leaderless, [a, b]);
     await errorOfProposal(client, leader, leaderless, [a, b]);
-    await inProgress(client, leaderless);
+    await listedReassignment(client, leaderless);
     await errorOfProposal(client, leader, leaderless, [a]);
     await leader.leave();
-    await untilStored(
+    await untilStateZnode(
       both,
       leaderless,
       0,

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -25,14 +25,14 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, added);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node]]);
     const stored = async (): Promise<Tree> => jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
 
     expect('STM-013', await errorOfReassignment(client, topic, [node, added]), 'error code').isError('NONE');
     const seen = await fake.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
     const leaderAndIsr = seen.find(isApi('LeaderAndIsr'));
     expect('STM-013', leaderAndIsr?.api, 'request to the new replica').equals('LeaderAndIsr').orStop();
-    const [partition] = partitionsOf(leaderAndIsr!);
+    const [partition] = requestedPartitions(leaderAndIsr!);
     expect('STM-013', partition?.addingReplicas, 'adding replicas in LeaderAndIsr').equals([added]);
     const during = await stored();
     expect('STM-013', during.adding_replicas, 'adding_replicas before it is in sync').equals({ 0: [added] });

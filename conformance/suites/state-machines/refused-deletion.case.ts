@@ -7,13 +7,13 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { acceptingAnswer, FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 
 const follower = 901;
 
 const deletes = (request: NodeRequest): boolean =>
-  request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
+  request.api === 'StopReplica' && requestedPartitions(request)[0]?.deletePartition === true;
 
 export default defineCase({
   id: 'state-machines/refused-deletion',
@@ -32,30 +32,30 @@ export default defineCase({
     const path = `/brokers/topics/${topic}`;
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, follower]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const stored = jsonOf(await zookeeper.get(path));
 
-    fake.answerTo = (request) => goodAnswer(request, deletes(request) ? KAFKA_STORAGE_ERROR : NONE);
+    fake.answerTo = (request) => acceptingAnswer(request, deletes(request) ? KAFKA_STORAGE_ERROR : NONE);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
     const deletion = promised('STM-012', 'StopReplica with delete_partition');
     await fake.waitFor(deletion, (requests) => requests.some(deletes));
     const whole = topicName('whole');
     fake.answerTo = (request) =>
-      deletes(request) ? { errorCode: STALE_BROKER_EPOCH, partitionErrors: [] } : goodAnswer(request);
-    await createAssigned({ client, zookeeper }, whole, [[follower]]);
+      deletes(request) ? { errorCode: STALE_BROKER_EPOCH, partitionErrors: [] } : acceptingAnswer(request);
+    await createTopicByZnode({ client, zookeeper }, whole, [[follower]]);
     await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
     await fake.waitFor(deletion, (requests) =>
       requests
         .filter(deletes)
-        .flatMap(partitionsOf)
+        .flatMap(requestedPartitions)
         .some((one) => one.topic === whole),
     );
     // The controller reads a response before it sends this broker the next request.
     const later = topicName('later');
-    await createAssigned({ client, zookeeper }, later, [[node, follower]]);
+    await createTopicByZnode({ client, zookeeper }, later, [[node, follower]]);
     await fake.waitFor(promised('CTL-002', 'a request for a new topic'), (requests) =>
-      requests.flatMap(partitionsOf).some((one) => one.topic === later),
+      requests.flatMap(requestedPartitions).some((one) => one.topic === later),
     );
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
       .equals(true)
@@ -71,7 +71,7 @@ export default defineCase({
     );
     expect('STM-022', kept, 'partitions in the znode after one was added').equals(['0']);
 
-    fake.answerTo = (request) => goodAnswer(request);
+    fake.answerTo = (request) => acceptingAnswer(request);
     await fake.register(context);
     const left = await client.eventually(
       async () => {

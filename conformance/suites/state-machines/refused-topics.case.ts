@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
+import { newTopic } from '../../testkit/admin/topics.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -31,7 +31,7 @@ export default defineCase({
         id,
         what: 'CreateTopics for the metadata log',
         error: 'INVALID_REQUEST',
-        send: async () => await send('CreateTopics', aTopic(reserved)),
+        send: async () => await send('CreateTopics', newTopic(reserved)),
       },
       {
         id,
@@ -40,7 +40,7 @@ export default defineCase({
         send: async () =>
           await send(
             'CreateTopics',
-            aTopic(name, { configs: [{ name: 'leader.replication.throttled.replicas', value: null }] }),
+            newTopic(name, { configs: [{ name: 'leader.replication.throttled.replicas', value: null }] }),
           ),
       },
       {

@@ -2,8 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
-import { errorOfProposal, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
+import { createTopicByZnode, readStateZnode } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfProposal, getsStopReplica, joinFakeBroker } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [leader, stopping, behind] = [901, 902, 903];
 
@@ -20,21 +20,21 @@ export default defineCase({
     // until it registers again it may not join an ISR, be the target of a reassignment, or lead a new
     // partition.
     const { client, expect, topicName } = context;
-    const [staying, fake] = [await joined(context, leader), await joined(context, stopping)];
+    const [staying, fake] = [await joinFakeBroker(context, leader), await joinFakeBroker(context, stopping)];
     const { zookeeper } = staying;
     const created = async (name: string, replicas: readonly number[]): Promise<string> => {
       const topic = topicName(name);
-      await createAssigned({ client, zookeeper }, topic, [replicas]);
+      await createTopicByZnode({ client, zookeeper }, topic, [replicas]);
       return topic;
     };
     const stored = async (topic: string): Promise<unknown> => {
-      const state = await storedPartition(zookeeper, topic);
+      const state = await readStateZnode(zookeeper, topic);
       return [state?.leader, state?.isr];
     };
     const followed = await created('followed', [leader, stopping]);
     const led = await created('led', [stopping, behind, leader]);
     const other = await created('other', [leader]);
-    await joined(context, behind);
+    await joinFakeBroker(context, behind);
 
     const body = { brokerId: stopping, brokerEpoch: fake.epoch };
     const answer = await client.call('ControlledShutdown', body);
@@ -47,7 +47,7 @@ export default defineCase({
     ).equals([leader, [leader]]);
     expect(
       'STM-032',
-      await isStopped(fake, followed, false),
+      await getsStopReplica(fake, followed, false),
       'StopReplica for a partition that it follows',
     ).equals(true);
     const propose = async (): Promise<unknown> =>

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { forceElection, storedController } from '../../testkit/cluster/zk-controller.ts';
-import { storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { readStateZnode } from '../../testkit/cluster/zk-topics.ts';
 
 const malformedTopics = ['x', '{}', '{"version":1,"partitions":{"0":"1"}}'];
 /** In this time a controller usually reads a new topic. */
@@ -48,7 +48,7 @@ export default defineCase({
       // The controller may overlook this topic, if it reads it together with the malformed one.
       const next = topicName(`next-${at}`);
       await create(next, good);
-      await client.within(readMs, async () => await storedPartition(zookeeper, next), Boolean);
+      await client.within(readMs, async () => await readStateZnode(zookeeper, next), Boolean);
       await expectCreated(`later-${at}`, `after "${data}"`);
     }
     const after = await storedController(zookeeper);

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import {
-  createAssigned,
+  createTopicByZnode,
   errorOfCreation,
-  eventualStored,
-  storedPartition,
-  untilStored,
+  eventualStateZnode,
+  readStateZnode,
+  untilStateZnode,
 } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
@@ -29,9 +29,9 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.open(context, absent);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[absent], [node]]);
-    await untilStored({ client, zookeeper }, topic, 1, ({ leader }) => leader === node);
-    const before = await storedPartition(zookeeper, topic);
+    await createTopicByZnode({ client, zookeeper }, topic, [[absent], [node]]);
+    await untilStateZnode({ client, zookeeper }, topic, 1, ({ leader }) => leader === node);
+    const before = await readStateZnode(zookeeper, topic);
     expect('STM-004', before, 'state of the partition without a live replica').isAbsent();
 
     expect('STM-033', await errorOfGrowth(client, topic, 3, 500), 'error code of CreatePartitions').isError(
@@ -50,7 +50,12 @@ export default defineCase({
     expect('STM-033', await storedReplicas(zookeeper, other), 'replicas after it').equals(replicas);
 
     await fake.register(context);
-    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === absent);
+    const after = await eventualStateZnode(
+      { client, zookeeper },
+      topic,
+      0,
+      ({ leader }) => leader === absent,
+    );
     expect('STM-004', after?.leader, 'leader after its broker has registered', 'cluster-state').equals(
       absent,
     );

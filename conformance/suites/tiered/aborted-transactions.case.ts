@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -43,10 +43,10 @@ export default defineCase({
     aborted.push(await other.add());
     await topic.write(11);
     await other.end(false); // In the local segment.
-    const end = await endOffset(client, topic.name);
+    const end = await readEndOffset(client, topic.name);
     await topic.untilRemote(aborted.at(-1)! + 6n);
 
-    await context.eachExample(sequence(0n, end), async (offset) => {
+    await context.eachExample(numberRange(0n, end), async (offset) => {
       const { errorCode, batches, partition } = await topic.fetch(offset, { isolationLevel: 1 });
       expect('TIR-026.1', errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
       expect('TIR-020.1', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();

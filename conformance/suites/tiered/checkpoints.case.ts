@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { checkpointRows, leaderEpochs, logStarts, textOf } from '../../testkit/files/partition-directory.ts';
+import {
+  checkpointRows,
+  leaderEpochFile,
+  logStartFile,
+  readText,
+} from '../../testkit/files/partition-directory.ts';
 import { leaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { afterTiering, mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/checkpoints',
@@ -18,12 +23,12 @@ export default defineCase({
     // local one. After each clean stop the checkpoint files must have the start of the whole log, not that of
     // its local part.
     const { client, cluster, expect } = context;
-    const whole = await mostlyRemote(context, { suffix: 'whole' });
-    const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });
+    const whole = await createMostlyRemote(context, { suffix: 'whole' });
+    const trimmed = await createMostlyRemote(context, { suffix: 'trimmed' });
     const local = await TieredTopic.create(context, { suffix: 'local' });
     await local.write(3);
     await deleteRecords(client, trimmed.name, 7n);
-    const emptied = await mostlyRemote(context, { suffix: 'emptied' });
+    const emptied = await createMostlyRemote(context, { suffix: 'emptied' });
     await deleteRecords(client, emptied.name, 21n);
     await afterTiering(context);
     const epoch = String(await leaderEpochOf(client, whole.name));
@@ -32,19 +37,19 @@ export default defineCase({
     // The second stop shows what the broker has made of the files at its start.
     for (const stop of ['first', 'second']) {
       await cluster.restart(node, 'clean', async (disk) => {
-        const starts = checkpointRows(await textOf(disk, logStarts), 3);
+        const starts = checkpointRows(await readText(disk, logStartFile), 3);
         for (const [{ name }, start] of [
           [whole, '0'],
           [trimmed, '7'],
           [local, '0'],
         ] as const) {
           const row = starts?.find(([topic]) => topic === name);
-          expect('TIR-051', row, `row in ${logStarts} after the ${stop} stop`).equals([name, '0', start]);
-          const epochs = checkpointRows(await textOf(disk, `${name}-0/${leaderEpochs}`), 2);
+          expect('TIR-051', row, `row in ${logStartFile} after the ${stop} stop`).equals([name, '0', start]);
+          const epochs = checkpointRows(await readText(disk, `${name}-0/${leaderEpochFile}`), 2);
           expect(
             'TIR-051',
             epochs?.[0],
-            `first row in ${leaderEpochs} of ${name} after the ${stop} stop`,
+            `first row in ${leaderEpochFile} of ${name} after the ${stop} stop`,
           ).equals([epoch, start]);
         }
       });

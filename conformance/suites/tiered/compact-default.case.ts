@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { BROKER, changeConfigs, DELETE, SET } from '../../testkit/admin/configs.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { outageMs } from '../../testkit/tiered/tier.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const policy = 'log.cleanup.policy';
 
@@ -19,15 +19,15 @@ export default defineCase({
     // Set log.cleanup.policy=compact as a broker default for a while, and remove it. A topic whose records
     // are mostly remote must keep all of them, whether or not the broker accepts the change.
     const { client, expect } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     const leader = String(await client.leaderOf(topic.name));
     for (const [broker, whose] of [
       ['', 'all brokers'],
       [leader, 'the leader'],
     ] as const) {
-      await errorsOf(client, [[BROKER, broker, [[policy, SET, 'compact']]]]);
+      await changeConfigs(client, [[BROKER, broker, [[policy, SET, 'compact']]]]);
       await client.sleep(outageMs);
-      await errorsOf(client, [[BROKER, broker, [[policy, DELETE, null]]]]);
+      await changeConfigs(client, [[BROKER, broker, [[policy, DELETE, null]]]]);
       // Tiered topics cannot be created before every node has seen the removal.
       await client.sleep(outageMs);
       await afterTiering(context);

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { backgroundTimeoutMs } from '../../testkit/cluster/background-timeout.ts';
 import { expectRows, recordRows } from '../../testkit/tiered/rows.ts';
-import { hasLocalRetention, localBytes, tieredConfigs, tieringPauses } from '../../testkit/tiered/tier.ts';
+import {
+  hasLocalRetention,
+  localRetentionBytes,
+  tieredConfigs,
+  tieringPauses,
+} from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
@@ -29,7 +34,7 @@ export default defineCase({
     await topic.change({ 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' });
     const isReplaced = ({ offset }: { readonly offset: bigint }): boolean =>
       replaced.includes(Number(offset));
-    const patienceMs = patienceFor(cluster.waits.compactionMs);
+    const patienceMs = backgroundTimeoutMs(cluster.waits.compactionMs);
     const compacted = await client.within(
       patienceMs,
       async () => recordRows(await client.fetchAll(topic.name, 0)),
@@ -39,7 +44,7 @@ export default defineCase({
     if (compacted.some(isReplaced))
       untestable(`the subject did not compact the topic within ${patienceMs / 1000} s`);
 
-    const twoSegments = hasLocalRetention(context) && { [localBytes]: String(8 * topic.batchBytes) };
+    const twoSegments = hasLocalRetention(context) && { [localRetentionBytes]: String(8 * topic.batchBytes) };
     await topic.change({ 'cleanup.policy': 'delete', ...tieredConfigs(context), ...twoSegments });
     await topic.untilRemote(20n);
     await context.eachExample(replaced.map(BigInt), async (offset) => {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
-import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { createMostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectCommitted, writeTransactions } from './transactions.ts';
 
 export default defineCase({
@@ -18,7 +18,7 @@ export default defineCase({
     const { client } = context;
     const topic = await TieredTopic.create(context);
     const transactions = await writeTransactions(context, topic, 'writer');
-    const other = await mostlyRemote(context, { suffix: 'other' });
+    const other = await createMostlyRemote(context, { suffix: 'other' });
     await topic.untilRemote(transactions.end);
 
     const readers: (() => Promise<unknown>)[] = [];

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { localBytes } from '../../testkit/tiered/tier.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { localRetentionBytes } from '../../testkit/tiered/tier.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/copy-disabled',
@@ -16,9 +16,9 @@ export default defineCase({
     // copied, but the remote ones can be read and retention still deletes them. Copying resumes when it is
     // allowed again.
     const { expect } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     await topic.untilCopied(19n);
-    await topic.change({ 'remote.log.copy.disable': 'true', [localBytes]: '-2' });
+    await topic.change({ 'remote.log.copy.disable': 'true', [localRetentionBytes]: '-2' });
     await afterTiering(context); // The leader has the change.
     await topic.write(10);
     await afterTiering(context);
@@ -34,7 +34,11 @@ export default defineCase({
 
     // Under a total limit, Apache Kafka 4.3.1 has deleted one segment more while it copied. That is not the
     // subject of this case.
-    await topic.change({ 'remote.log.copy.disable': 'false', [localBytes]: '1', 'retention.bytes': '-1' });
+    await topic.change({
+      'remote.log.copy.disable': 'false',
+      [localRetentionBytes]: '1',
+      'retention.bytes': '-1',
+    });
     expect(
       'TIR-017',
       await topic.untilOffset(offsetSpec.latestTiered, 29n),

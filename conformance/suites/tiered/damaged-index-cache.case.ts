@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { namesIn } from '../../testkit/files/partition-directory.ts';
+import { listDirectory } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const cache = 'remote-log-index-cache';
 /** For the segments at offsets 0 and 5: which cached index gets wrong entries, and which is removed. */
@@ -23,12 +23,12 @@ export default defineCase({
     // Read remote segments, so that the broker caches their indexes on its disk, and damage that cache during
     // a restart. Fetches and a lookup by time must still be right.
     const { client, cluster, expect, evidence } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     await topic.read();
     await topic.offset(topic.timestampOf(8));
 
     await cluster.restart(await client.leaderOf(topic.name), 'clean', async (disk) => {
-      for (const name of await namesIn(disk, cache)) {
+      for (const name of await listDirectory(disk, cache)) {
         const path = `${cache}/${name}`;
         const [, base, suffix] = /^(\d+)_.*\.(\w+)$/.exec(name) ?? [];
         const { damaged, missing } = harms[base ?? ''] ?? {};

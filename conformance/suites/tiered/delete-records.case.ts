@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/delete-records',
@@ -15,7 +15,7 @@ export default defineCase({
     // The log has 23 records, five to a segment, and the first 20 are only remote. After each DeleteRecords
     // the log starts exactly at its offset, even if a remote segment still has earlier records.
     const { client, expect } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     // Inside a remote segment, at the last and the first offset of one, and inside the local one.
     for (const start of [7n, 9n, 15n, 21n]) {
       const deleted = await deleteRecords(client, topic.name, start);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
-import { afterTiering, mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/deleted-before-a-kill',
@@ -17,7 +17,7 @@ export default defineCase({
     // in another before. After a kill, offsets 5 and 6 must not be served again.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 1);
-    const copiedFirst = await mostlyRemote(context, { suffix: 'copied-first', replicas });
+    const copiedFirst = await createMostlyRemote(context, { suffix: 'copied-first', replicas });
     const deletedFirst = await TieredTopic.create(context, { suffix: 'deleted-first', replicas });
     await deletedFirst.write(9);
     for (const { name } of [copiedFirst, deletedFirst]) await deleteRecords(client, name, 7n);

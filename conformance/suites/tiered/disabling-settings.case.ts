@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { DELETE, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectTrials, type Trial } from './settings-table.ts';
 
@@ -43,7 +43,7 @@ export default defineCase({
     ] as const;
     await context.eachExample(attempts.entries(), async ([at, [what, changes, error]]) => {
       const { name } = await TieredTopic.create(context, { suffix: `${at}` });
-      const [code] = await errorsOf(client, [[TOPIC, name, changes]]);
+      const [code] = await changeConfigs(client, [[TOPIC, name, changes]]);
       expect('TIR-004', code, `error code when ${enable} is ${what}`).isError(error);
     });
     await client.expectAlive();

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor } from '../../testkit/records/fetches.ts';
 import { untilTiered } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -48,8 +48,8 @@ export default defineCase({
         ) as [number, number];
         const asked = order.map((index) => ({ index, offset: 0n, maxBytes: partitionMaxBytes }));
         const fetch = async (): Promise<Uint8Array[]> => {
-          const found = partitionsOf(
-            await client.call('Fetch', version, fetchMany(version, named, asked, { maxBytes })),
+          const found = fetchedPartitions(
+            await client.call('Fetch', version, fetchRequestFor(version, named, asked, { maxBytes })),
           );
           return order.map((index) => recordsIn(found.get(index))).filter(({ length }) => length > 0);
         };

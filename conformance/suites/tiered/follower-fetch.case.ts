@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
+import { createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/follower-fetch',
@@ -10,14 +10,14 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ListOffsets: 8 },
 
   async run(context) {
     // Fetch in the name of a follower at offsets 0 and 19, which the leader has only in the remote tier.
     const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
-    const topic = await mostlyRemote(context, { replicas: [leader, follower] });
+    const topic = await createMostlyRemote(context, { replicas: [leader, follower] });
     await topic.untilLocalStart(20n);
     const connection = await client.connect(leader);
     for (const version of [client.versions('Fetch')?.min ?? 4, client.version('Fetch', 12)]) {

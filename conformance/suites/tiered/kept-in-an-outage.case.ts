@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
-import { boundaryOf, outageMs } from '../../testkit/tiered/tier.ts';
+import { outageMs, tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -17,7 +17,8 @@ export default defineCase({
     // Make the remote tier unavailable, and write more segments, which local retention would delete once they
     // are copied. When the tier is back, every acknowledged record must be there.
     const { client, cluster, untestable } = context;
-    if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
+    if (tierBoundaryOf(context) === 'none')
+      untestable('the subject keeps no records outside its remote tier');
     const topic = await TieredTopic.create(context);
     await topic.write(8);
     await topic.untilRemote(5n);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { localBytes } from '../../testkit/tiered/tier.ts';
+import { localRetentionBytes } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { moveToNewReplica, movingApis } from './leaders.ts';
 
@@ -12,7 +12,7 @@ export default defineCase({
   since: '4.3',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ...movingApis, ListOffsets: 11, IncrementalAlterConfigs: 0 },
   config: { 'follower.fetch.last.tiered.offset.enable': 'true' },
 
@@ -23,7 +23,7 @@ export default defineCase({
     const [first, added] = cluster.nodes as [number, number];
     const topic = await TieredTopic.create(context, { replicas: [first], tiering: 'keep-local' });
     await topic.write(23);
-    await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
+    await topic.change({ [localRetentionBytes]: String(13 * topic.batchBytes) });
     await topic.untilCopied(19n);
     await topic.untilRemote(10n);
 

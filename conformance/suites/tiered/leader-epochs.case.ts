@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { requireListedReplicas } from '../../testkit/cluster/listed-replicas.ts';
 import { hasLocalRetention } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
-import { epochsOf, movingApis } from './leaders.ts';
+import { movingApis, reportedEpochs } from './leaders.ts';
 
 export default defineCase({
   id: 'tiered/leader-epochs',
@@ -12,7 +12,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ...movingApis, IncrementalAlterConfigs: 0 },
 
   async run(context) {
@@ -30,15 +30,15 @@ export default defineCase({
     await topic.write(8);
     await moveLeader(context, topic.name, first); // At the end of one.
     await topic.write(8);
-    const whileLocal = await epochsOf(context, topic);
+    const whileLocal = await reportedEpochs(context, topic);
 
     await topic.evict();
     await topic.untilRemote(20n);
-    expect('TIR-033', await epochsOf(context, topic), 'leader epochs of the remote records').equals(
+    expect('TIR-033', await reportedEpochs(context, topic), 'leader epochs of the remote records').equals(
       whileLocal,
     );
     await moveLeader(context, topic.name, second);
     await topic.untilRemote(20n);
-    expect('TIR-033', await epochsOf(context, topic), 'the same at the next leader').equals(whileLocal);
+    expect('TIR-033', await reportedEpochs(context, topic), 'the same at the next leader').equals(whileLocal);
   },
 });

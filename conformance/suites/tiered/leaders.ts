@@ -38,7 +38,7 @@ export async function moveToNewReplica(
  * Returns the leader epochs that Fetch, ListOffsets and OffsetForLeaderEpoch report from this offset on. Each
  * batch must have one record, and each segment five.
  */
-export async function epochsOf(
+export async function reportedEpochs(
   { client }: CaseContext,
   topic: TieredTopic,
   from = 0n,

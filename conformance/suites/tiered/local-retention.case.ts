@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
+import { atLeaderOf, describeLogDirs } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { localBytes } from '../../testkit/tiered/tier.ts';
+import { localRetentionBytes } from '../../testkit/tiered/tier.ts';
 import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 const hourMs = 60n * minuteMs;
@@ -17,9 +17,9 @@ interface Limit {
 
 /** Each topic has 23 records in the segments 0, 5, 10, 15 and 20. */
 const limits: readonly Limit[] = [
-  { configs: (bytes) => ({ [localBytes]: String(13 * bytes) }), localStart: 10n },
-  { configs: (bytes) => ({ [localBytes]: String(13 * bytes + 1) }), localStart: 5n },
-  { configs: () => ({ [localBytes]: '-2', 'local.retention.ms': '-2' }), old: 23, localStart: 0n },
+  { configs: (bytes) => ({ [localRetentionBytes]: String(13 * bytes) }), localStart: 10n },
+  { configs: (bytes) => ({ [localRetentionBytes]: String(13 * bytes + 1) }), localStart: 5n },
+  { configs: () => ({ [localRetentionBytes]: '-2', 'local.retention.ms': '-2' }), old: 23, localStart: 0n },
   { configs: () => ({ 'local.retention.ms': String(hourMs) }), old: 14, localStart: 10n },
   { configs: () => ({ 'local.retention.ms': String(hourMs) }), old: 23, localStart: 23n },
 ];
@@ -57,7 +57,7 @@ export default defineCase({
         0n,
       );
 
-      const directories = await describe(await atLeaderOf(client, topic.name), [
+      const directories = await describeLogDirs(await atLeaderOf(client, topic.name), [
         { topic: topic.name, partitions: [0] },
       ]);
       const sizes = directories.flatMap(({ replicas }) => replicas.map(({ sizeBytes }) => sizeBytes));

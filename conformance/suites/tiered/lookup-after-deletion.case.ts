@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { boundaryOf } from '../../testkit/tiered/tier.ts';
+import { tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -15,7 +15,8 @@ export default defineCase({
     // Segments have five records. The first is the match for the time of record 7 only because of record 1.
     // When that is deleted, the lookup must go on to offset 7 in the second segment.
     const { client, expect, untestable } = context;
-    if (boundaryOf(context) === 'none') untestable('the subject has no remote segments beside local ones');
+    if (tierBoundaryOf(context) === 'none')
+      untestable('the subject has no remote segments beside local ones');
     const topic = await TieredTopic.create(context);
     // Record 1 has the time of record 7.
     await topic.write(23, { timestampOf: (index) => topic.timestampOf(index === 1 ? 7 : index) });

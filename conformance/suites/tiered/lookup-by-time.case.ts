@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -60,7 +60,7 @@ export default defineCase({
     const timestampOf = (index: number): bigint => compressed.timestampOf(Math.floor(index / 3));
     await compressed.write(18, { recordsEach: 2, timestampOf, spec: { codec: 'gzip' } });
     await compressed.untilRemote(20n);
-    await context.eachExample(sequence(0, 24, 3), async (index) => {
+    await context.eachExample(numberRange(0, 24, 3), async (index) => {
       expect(
         'TIR-031',
         await compressed.offset(timestampOf(index)),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
+import { leaderEpochFile } from '../../testkit/files/partition-directory.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/lost-epochs',
@@ -16,9 +16,9 @@ export default defineCase({
     // must still start at offset 0, and serve them.
     const { client, cluster, expect } = context;
     const replicas = cluster.nodes.slice(0, 1);
-    const topic = await mostlyRemote(context, { replicas });
+    const topic = await createMostlyRemote(context, { replicas });
     await cluster.restart(replicas[0]!, 'clean', async (disk) => {
-      await disk.remove(`${topic.name}-0/${leaderEpochs}`);
+      await disk.remove(`${topic.name}-0/${leaderEpochFile}`);
     });
     await untilServed(client, topic.name);
     await afterTiering(context);

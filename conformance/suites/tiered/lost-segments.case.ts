@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { untilTiered } from '../../testkit/tiered/tier.ts';
 import { afterTiering } from '../../testkit/tiered/tiered-topic.ts';
-import { namedObjects, segmentObjects } from './objects.ts';
+import { requireSegmentObjects, segmentObjects } from './objects.ts';
 import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({
@@ -24,7 +24,7 @@ export default defineCase({
     const topic = await afterUncleanElection(context);
     const running = { replicas: cluster.nodes.slice(1, 2) };
     if ((await topic.offset(offsetSpec.latest)) !== 7n) untestable('the election has lost no records');
-    const lost = (await namedObjects(context, topic)).filter(({ baseOffset }) => baseOffset >= 7n);
+    const lost = (await requireSegmentObjects(context, topic)).filter(({ baseOffset }) => baseOffset >= 7n);
     const lostKeys = new Set(lost.map(({ key }) => key));
     topic.forgetFrom(7n);
     await topic.write(21);

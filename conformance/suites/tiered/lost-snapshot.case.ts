@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { partitionFiles } from '../../testkit/files/partition-directory.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -30,7 +30,7 @@ export default defineCase({
     await topic.untilRemote(10n);
 
     await cluster.restart(replicas[0]!, 'kill', async (disk) => {
-      for (const name of await filesOf(disk, topic.name)) {
+      for (const name of await partitionFiles(disk, topic.name)) {
         if (!name.endsWith('.snapshot')) continue;
         await disk.remove(`${topic.name}-0/${name}`);
         evidence('removed');

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
-import { boundaryOf } from '../../testkit/tiered/tier.ts';
+import { tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** The rank in time of each segment of five records. Some of the latest are among the first to be deleted. */
@@ -31,7 +31,7 @@ export default defineCase({
       [35, 63],
       [55, 78],
     ] as const) {
-      if (start > 0 && boundaryOf(context) === 'none')
+      if (start > 0 && tierBoundaryOf(context) === 'none')
         return context.noteGap(
           'not-offered',
           'the deletion of whole segments, whose boundaries are unknown',

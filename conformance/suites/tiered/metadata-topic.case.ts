@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { valuesOf } from '../../testkit/admin/configs.ts';
+import { topicConfigValues } from '../../testkit/admin/configs.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
 import { untilTiered } from '../../testkit/tiered/tier.ts';
@@ -26,7 +26,7 @@ export default defineCase({
     await deleteRecords(client, topic.name, 5n);
 
     const keys = ['cleanup.policy', 'retention.ms', 'remote.storage.enable'];
-    const settings = await valuesOf(client, metadataTopic, keys);
+    const settings = await topicConfigValues(client, metadataTopic, keys);
     expect('TIR-049', Object.values(settings), keys.join(', ')).equals(['delete', '-1', 'false']);
 
     const leaderEpoch = await leaderEpochOf(client, topic.name);

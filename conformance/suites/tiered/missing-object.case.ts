@@ -1,12 +1,12 @@
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor } from '../../testkit/records/fetches.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
-import { boundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
-import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { tierBoundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
+import { createMostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { allKeys, objectsWith, segmentObjects } from './objects.ts';
+import { listObjectKeys, objectsWith, segmentObjects } from './objects.ts';
 
 /**
  * Expects that neither a Fetch nor a lookup by time skips record `index`, whose object is missing. They may
@@ -52,9 +52,9 @@ async function expectOthersServed(
   const { client, expect } = context;
   const version = client.version('Fetch', 12);
   const asked = [7n, 0n].map((offset, index) => ({ index, offset }));
-  const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
-  const fetch = async (): Promise<ReturnType<typeof partitionsOf>> =>
-    partitionsOf(await client.call('Fetch', version, body));
+  const body = fetchRequestFor(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
+  const fetch = async (): Promise<ReturnType<typeof fetchedPartitions>> =>
+    fetchedPartitions(await client.call('Fetch', version, body));
   const found = await client.within(5_000, fetch, (each) => each.get(0)?.errorCode !== NONE, tieringPauses);
   expect(
     'TIR-036',
@@ -113,8 +113,8 @@ async function expectNoSkipOfDamage(
  */
 async function expectDamageNotSkipped(context: CaseContext): Promise<void> {
   const { remote } = context.cluster;
-  const older = await allKeys(context);
-  const topic = await mostlyRemote(context, { suffix: 'damaged' });
+  const older = await listObjectKeys(context);
+  const topic = await createMostlyRemote(context, { suffix: 'damaged' });
   // In the middle of a segment, and at the end of one.
   for (const index of [2, 9]) {
     const objects = await objectsWith(context, topic, index, older);
@@ -149,8 +149,8 @@ export default defineCase({
     // The log has 23 records, five to a segment, and the first 20 are only remote. Remove the object with
     // record 7, and then two index objects, and put each back afterwards.
     const { cluster } = context;
-    const older = await allKeys(context);
-    const topic = await mostlyRemote(context, { partitions: 2 });
+    const older = await listObjectKeys(context);
+    const topic = await createMostlyRemote(context, { partitions: 2 });
     const local = topic.partition(1);
     await local.write(3);
 
@@ -158,7 +158,7 @@ export default defineCase({
     for (const { key } of lost) await cluster.remote.remove(key);
     await expectNoSkip(context, topic, 7, 'the object of the records');
     await independently(context, () => expectOthersServed(context, topic, local));
-    if (boundaryOf(context) !== 'none') {
+    if (tierBoundaryOf(context) !== 'none') {
       await topic.write(1);
       await independently(context, () =>
         topic.expectRead('TIR-036', 'a new record of the same partition', 23n),

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
-import { namedObjects } from './objects.ts';
+import { eventualIsr, partitionState, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createMostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { requireSegmentObjects } from './objects.ts';
 
 /** A damage to the remote objects with this suffix, which a new replica needs to build its state. */
 interface Harm {
@@ -35,7 +35,7 @@ export default defineCase({
   needs: ['remote', 'objects'],
   nodes: 3,
   // Without room for checksums in the metadata, a broker has only the format of an object to judge it by.
-  optionalConfig: { ...steadyBrokers, 'remote.log.metadata.custom.metadata.max.bytes': '0' },
+  optionalConfig: { ...longSessionSettings, 'remote.log.metadata.custom.metadata.max.bytes': '0' },
   apis: { AlterPartitionReassignments: 0 },
   destructive: true,
 
@@ -52,7 +52,7 @@ export default defineCase({
     }
     for (const { harm, topic, originals } of harmed) {
       await topic.untilRemote(10n);
-      for (const { key, suffix } of await namedObjects(context, topic)) {
+      for (const { key, suffix } of await requireSegmentObjects(context, topic)) {
         if (suffix !== harm.suffix) continue;
         const bytes = await cluster.remote.read(key);
         originals.set(key, bytes);
@@ -63,7 +63,7 @@ export default defineCase({
       await errorOfReassignment(client, topic.name, [leader, added]);
     }
     // A replica of another topic joins in this time.
-    const other = await mostlyRemote(context, { suffix: 'other', replicas: [leader] });
+    const other = await createMostlyRemote(context, { suffix: 'other', replicas: [leader] });
     await errorOfReassignment(client, other.name, [leader, added]);
     await untilInSync(client, other.name, [leader, added]);
     await context.eachExample(harmed, async ({ harm, topic }) => {
@@ -79,7 +79,7 @@ export default defineCase({
     await context.eachRequiredExample(harmed, async ({ harm, topic }) => {
       const { isr } = await eventualIsr(client, topic.name, [leader, added]);
       expect(harm.id, isr, `ISR when it is no longer true that ${harm.what}`, 'cluster-state').equals(
-        sorted([leader, added]),
+        sortedIds([leader, added]),
       );
     });
   },

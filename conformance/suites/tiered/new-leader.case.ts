@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { movingApis } from './leaders.ts';
@@ -12,7 +12,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ...movingApis, ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {

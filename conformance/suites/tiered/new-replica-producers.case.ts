@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
@@ -19,7 +19,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { AlterPartitionReassignments: 0, Fetch: 4, InitProducerId: 0 },
 
   async run(context) {

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { boundaryOf, hasLocalRetention, localBytes } from '../../testkit/tiered/tier.ts';
+import { hasLocalRetention, localRetentionBytes, tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
-import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
+import { moveToNewReplica, movingApis, reportedEpochs } from './leaders.ts';
 
 export default defineCase({
   id: 'tiered/new-replica',
@@ -13,7 +13,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ...movingApis, IncrementalAlterConfigs: 0, DeleteRecords: 0 },
   // The first local record has the first leader epoch, begins a later one, or is inside one.
   axes: { laterEpochAt: [12, 10, 7] },
@@ -27,13 +27,14 @@ export default defineCase({
     await topic.write(Number(axis.laterEpochAt));
     await moveLeader(context, topic.name, second);
     await topic.write(23 - Number(axis.laterEpochAt));
-    if (hasLocalRetention(context)) await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
+    if (hasLocalRetention(context))
+      await topic.change({ [localRetentionBytes]: String(13 * topic.batchBytes) });
     await topic.untilRemote(10n);
-    if (hasLocalRetention(context) && boundaryOf(context) === 'visible') await topic.untilLocalStart(10n);
+    if (hasLocalRetention(context) && tierBoundaryOf(context) === 'visible') await topic.untilLocalStart(10n);
     await deleteRecords(client, topic.name, 2n);
-    const epochs = await epochsOf(context, topic, 2n);
+    const epochs = await reportedEpochs(context, topic, 2n);
     // The new replica keeps what it fetches.
-    if (hasLocalRetention(context)) await topic.change({ [localBytes]: '-2' });
+    if (hasLocalRetention(context)) await topic.change({ [localRetentionBytes]: '-2' });
 
     const isLeader = await moveToNewReplica(context, topic, added);
     expect('TIR-042', isLeader, 'the new replica has joined and leads').equals(true);
@@ -41,6 +42,6 @@ export default defineCase({
     expect('TIR-042', await topic.offset(offsetSpec.earliestLocal), 'its local log start offset').equals(10n);
     expect('TIR-043', await topic.offset(offsetSpec.earliest), 'its log start offset').equals(2n);
     (await topic.expectRead('TIR-043', 'its records', 2n)).orStop();
-    expect('TIR-043', await epochsOf(context, topic, 2n), 'its leader epochs').equals(epochs);
+    expect('TIR-043', await reportedEpochs(context, topic, 2n), 'its leader epochs').equals(epochs);
   },
 });

@@ -16,7 +16,7 @@ export interface StoredObject {
 }
 
 /** The keys of all objects. Ask before the case writes, so that `objectsWith` reads only the new ones. */
-export const allKeys = async ({ cluster }: CaseContext): Promise<Set<string>> =>
+export const listObjectKeys = async ({ cluster }: CaseContext): Promise<Set<string>> =>
   new Set((await cluster.remote.list()).map(({ key }) => key));
 
 /** A copy that is still being made may have a temporary name. */
@@ -36,7 +36,7 @@ export async function objectsWith(
   older: ReadonlySet<string>,
 ): Promise<StoredObject[]> {
   const found: StoredObject[] = [];
-  for (const key of await allKeys(context)) {
+  for (const key of await listObjectKeys(context)) {
     if (older.has(key)) continue;
     const bytes = await context.cluster.remote.read(key).catch(emptyIfGone);
     const position = Buffer.from(bytes).indexOf(`${topic.labelOf(index)} `);
@@ -63,7 +63,10 @@ export async function segmentObjects({ cluster }: CaseContext, topic: TieredTopi
 }
 
 /** The same for a case that cannot do without them. */
-export async function namedObjects(context: CaseContext, topic: TieredTopic): Promise<SegmentObject[]> {
+export async function requireSegmentObjects(
+  context: CaseContext,
+  topic: TieredTopic,
+): Promise<SegmentObject[]> {
   const objects = await segmentObjects(context, topic);
   if (objects.length === 0)
     context.untestable("the remote objects do not have the names of Apache Kafka's plug-in");

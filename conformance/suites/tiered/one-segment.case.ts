@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { offsetsOf } from '../../testkit/records/fetches.ts';
-import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { offsetsInResponse } from '../../testkit/records/fetches.ts';
+import { createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const longWaitMs = 20_000;
 
@@ -15,7 +15,7 @@ export default defineCase({
     // The first 20 records are only remote, five to a segment. A Fetch returns whole batches up to the end of
     // one segment or to its limit, and does not wait for min_bytes.
     const { client, expect } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     await context.eachExample(
       [
         [0n, [0n, 1n, 2n, 3n, 4n]],
@@ -26,7 +26,7 @@ export default defineCase({
       async ([offset, offsets]) => {
         expect(
           'TIR-024',
-          offsetsOf(await topic.fetch(offset, { maxWaitMs: 0 })),
+          offsetsInResponse(await topic.fetch(offset, { maxWaitMs: 0 })),
           `offsets from ${offset} on`,
         ).equals(offsets);
       },
@@ -39,7 +39,7 @@ export default defineCase({
       async ([limit, offsets]) => {
         expect(
           'TIR-024',
-          offsetsOf(await topic.fetch(5n, { partitionMaxBytes: limit })),
+          offsetsInResponse(await topic.fetch(5n, { partitionMaxBytes: limit })),
           `offsets within ${limit} bytes`,
           'other',
         ).equals(offsets);

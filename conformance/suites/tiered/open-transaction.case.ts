@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
-import { boundaryOf } from '../../testkit/tiered/tier.ts';
+import { tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -28,7 +28,7 @@ export default defineCase({
     await afterTiering(context);
 
     const stable = firstOffset === 9 ? 4n : 9n;
-    if (boundaryOf(context) === 'visible') await topic.untilOffset(offsetSpec.latestTiered, stable);
+    if (tierBoundaryOf(context) === 'visible') await topic.untilOffset(offsetSpec.latestTiered, stable);
     expect('TIR-007', await topic.offset(offsetSpec.latestTiered), 'highest copied offset').equals(stable);
     const others = (await topic.read()).filter(({ offset }) => offset !== open);
     expectRows(
@@ -42,7 +42,7 @@ export default defineCase({
     const { lastStableOffset } = await topic.fetch(0n, { isolationLevel: 1 });
     expect('TIR-021.1', lastStableOffset, 'last stable offset of a Fetch at offset 0').equals(open);
     await writer.end(true);
-    if (boundaryOf(context) === 'visible')
+    if (tierBoundaryOf(context) === 'visible')
       expect(
         'TIR-007',
         await topic.untilOffset(offsetSpec.latestTiered, 19n),

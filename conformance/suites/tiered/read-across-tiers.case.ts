@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { sequence } from '../../testkit/cluster/sequence.ts';
+import { numberRange } from '../../testkit/cluster/number-range.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
-import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
+import { hasLocalRetention, tierBoundaryOf } from '../../testkit/tiered/tier.ts';
 import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
@@ -16,7 +16,7 @@ async function expectEveryOffset(
   topic: TieredTopic,
   end: bigint,
 ): Promise<void> {
-  await eachExample(sequence(0n, end), async (offset) => {
+  await eachExample(numberRange(0n, end), async (offset) => {
     const answer = await topic.fetch(offset);
     expect('TIR-020.1', answer.errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
     const rows = recordRows(answer.batches).filter((row) => row.offset >= offset);
@@ -88,7 +88,7 @@ export default defineCase({
     if (hasLocalRetention(context)) {
       await topic.change({ 'local.retention.ms': String(minuteMs) });
       // A broker need not close its last segment for its age (TIR-011).
-      if (boundaryOf(context) === 'visible') await topic.untilLocalStart(end, 'TIR-011');
+      if (tierBoundaryOf(context) === 'visible') await topic.untilLocalStart(end, 'TIR-011');
       else await topic.untilRemote(end);
     }
     expect('TIR-028.1', await ends(), 'earliest and latest offset with the fewest local records').equals([

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { describe } from '../../testkit/admin/log-dirs.ts';
-import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { describeLogDirs } from '../../testkit/admin/log-dirs.ts';
+import { longSessionSettings } from '../../testkit/admin/move-leader.ts';
 import { untilTiered } from '../../testkit/tiered/tier.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/read-from-follower',
@@ -11,7 +11,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { Fetch: 11, DescribeLogDirs: 0 },
 
   async run(context) {
@@ -19,12 +19,12 @@ export default defineCase({
     // serve all records to a consumer.
     const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
-    const topic = await mostlyRemote(context, { replicas: [leader, follower] });
+    const topic = await createMostlyRemote(context, { replicas: [leader, follower] });
     await afterTiering(context, { replicas: [follower] });
     const connection = await client.connect(follower);
     const atFollower = { call: connection.call, version: client.version.bind(client) };
     const localSize = async (): Promise<bigint> =>
-      (await describe(atFollower, [{ topic: topic.name, partitions: [0] }]))
+      (await describeLogDirs(atFollower, [{ topic: topic.name, partitions: [0] }]))
         .flatMap(({ replicas }) => replicas)
         .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n);
     // A follower may close its segments at other offsets than the leader.

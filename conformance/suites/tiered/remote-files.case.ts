@@ -3,7 +3,7 @@ import { checkpointRows } from '../../testkit/files/partition-directory.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
-import { namedObjects } from './objects.ts';
+import { requireSegmentObjects } from './objects.ts';
 
 const fileName = (baseOffset: bigint, suffix: string): string =>
   `${String(baseOffset).padStart(20, '0')}.${suffix}`;
@@ -31,7 +31,7 @@ export default defineCase({
     await topic.untilCopied(10n);
 
     const disk = cluster.disk(await client.leaderOf(topic.name));
-    const objects = await namedObjects(context, topic);
+    const objects = await requireSegmentObjects(context, topic);
     const epoch = await leaderEpochOf(client, topic.name);
     await context.eachExample(
       [

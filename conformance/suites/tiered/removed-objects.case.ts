@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
-import { namedObjects, untilRemovedBelow } from './objects.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { requireSegmentObjects, untilRemovedBelow } from './objects.ts';
 
 export default defineCase({
   id: 'tiered/removed-objects',
@@ -15,9 +15,9 @@ export default defineCase({
     // The remote segments begin at offsets 0, 5, 10 and 15. The objects of one must be removed when all its
     // records are deleted and no sooner, and all objects when the topic is deleted.
     const { client, expect } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     await topic.untilCopied(19n);
-    await namedObjects(context, topic);
+    await requireSegmentObjects(context, topic);
 
     await deleteRecords(client, topic.name, 9n);
     await untilRemovedBelow(context, topic, 5n);

@@ -6,7 +6,7 @@ import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
-import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
  * Fetches and looks up a remote record right after a restart, until it is served. No response before that may
@@ -53,8 +53,8 @@ export default defineCase({
     // Two topics have their first 20 records only in the remote tier, and one starts at offset 7. After a
     // clean restart and after a kill, both must have the same log start offset and records.
     const { client, cluster, expect, offers } = context;
-    const whole = await mostlyRemote(context, { suffix: 'whole' });
-    const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });
+    const whole = await createMostlyRemote(context, { suffix: 'whole' });
+    const trimmed = await createMostlyRemote(context, { suffix: 'trimmed' });
     await deleteRecords(client, trimmed.name, 7n);
     await afterTiering(context);
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { createMostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/same-name',
@@ -12,7 +12,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const first = await mostlyRemote(context);
+    const first = await createMostlyRemote(context);
     await first.read(); // A broker may cache what it has read.
     await client.deleteTopic(first.name);
 

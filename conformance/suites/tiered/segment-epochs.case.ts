@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { longSessionSettings, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { checkpointRows } from '../../testkit/files/partition-directory.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { movingApis } from './leaders.ts';
-import { namedObjects, untilRemovedBelow } from './objects.ts';
+import { requireSegmentObjects, untilRemovedBelow } from './objects.ts';
 import { segmentsInMetadata } from './segment-metadata.ts';
 
 /**
@@ -19,7 +19,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote', 'objects'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  optionalConfig: longSessionSettings,
   apis: { ...movingApis, ListOffsets: 9, DeleteRecords: 0 },
 
   async run(context) {
@@ -49,7 +49,7 @@ export default defineCase({
         `leader epochs in the metadata of segment ${base}`,
       ).equals([{ ...epochsBelow(base + 1n).at(-1), offset: base }, ...later]);
     }
-    for (const { key, baseOffset, suffix } of await namedObjects(context, topic)) {
+    for (const { key, baseOffset, suffix } of await requireSegmentObjects(context, topic)) {
       if (suffix !== 'leader_epoch_checkpoint') continue;
       const rows = checkpointRows(new TextDecoder().decode(await cluster.remote.read(key)), 2);
       expect('TIR-050', rows, `leader epochs in the object of segment ${baseOffset}`).equals(

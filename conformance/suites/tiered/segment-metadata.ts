@@ -4,7 +4,7 @@
  * Source  spec/text/45-tiered.md (TIR-048); MurmurHash2 by Austin Appleby, with Kafka's seed.
  */
 import type { Client } from '../../driver/client/client.ts';
-import { partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions } from '../../testkit/cluster/internal-topics.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -64,7 +64,7 @@ export async function segmentsInMetadata(
   topic: string,
   partition: number,
 ): Promise<Segment[]> {
-  const { length } = await partitionsOf(client, metadataTopic);
+  const { length } = await listedPartitions(client, metadataTopic);
   if (length === 0) return [];
   const topicId = await client.topicId(topic);
   const batches = await client.fetchAll(metadataTopic, metadataPartitionOf(topicId, partition, length));

@@ -1,7 +1,7 @@
 /** Tries topic settings, at the creation of a topic and as a change of one. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import type { Configs } from '../../testkit/tiered/tier.ts';
 
 export type Trial = readonly [configs: Configs, error: 'NONE' | 'INVALID_CONFIG'];
@@ -27,7 +27,7 @@ export async function expectTrials(
     });
     expect(id, created.topics[0]?.errorCode, `CreateTopics with ${text}`).isError(error);
     const changes = entries.map(([name, value]) => [name, SET, value] as const);
-    const [changed] = await errorsOf(client, [[TOPIC, topic, changes]], { validateOnly: true });
+    const [changed] = await changeConfigs(client, [[TOPIC, topic, changes]], { validateOnly: true });
     expect(id, changed, `IncrementalAlterConfigs with ${text}`).isError(error);
   });
 }

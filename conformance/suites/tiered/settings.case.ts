@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { localBytes } from '../../testkit/tiered/tier.ts';
+import { changeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { localRetentionBytes } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectTrials, type Trial } from './settings-table.ts';
 
@@ -62,9 +62,9 @@ export default defineCase({
     await context.eachExample(changes.entries(), async ([at, [id, setting, value, what]]) => {
       const { name } = await TieredTopic.create(context, {
         suffix: `${at}`,
-        configs: { [localBytes]: '1000' },
+        configs: { [localRetentionBytes]: '1000' },
       });
-      const [code] = await errorsOf(client, [[TOPIC, name, [[setting, SET, value]]]]);
+      const [code] = await changeConfigs(client, [[TOPIC, name, [[setting, SET, value]]]]);
       expect(id, code, `error code of ${what}`).isError('INVALID_CONFIG');
     });
     await client.expectAlive();

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchedPartitions, fetchRequestFor } from '../../testkit/records/fetches.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -24,9 +24,9 @@ export default defineCase({
 
     const version = client.version('Fetch', 12);
     const asked = [1n, 11n, 7n].map((offset, index) => ({ index, offset, maxBytes: 5 * topic.batchBytes }));
-    const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
+    const body = fetchRequestFor(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
     const firstRows = async (): Promise<unknown[]> => {
-      const found = partitionsOf(await client.call('Fetch', version, body));
+      const found = fetchedPartitions(await client.call('Fetch', version, body));
       const recordsOf = (index: number): Uint8Array =>
         (found.get(index)?.records ?? new Uint8Array(0)) as Uint8Array;
       return asked.map(({ index }) => recordRows(parseBatches(recordsOf(index), { tolerant: true }))[0]);

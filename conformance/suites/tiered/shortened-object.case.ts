@@ -2,8 +2,8 @@ import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/erro
 import { type CaseContext, defineCase } from '../../case.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringPauses } from '../../testkit/tiered/tier.ts';
-import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
-import { allKeys, objectsWith } from './objects.ts';
+import { createMostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
+import { listObjectKeys, objectsWith } from './objects.ts';
 
 /** A correct broker may answer without records for ever, so a slow one gets only this long. */
 const patienceMs = 3_000;
@@ -47,8 +47,8 @@ export default defineCase({
     // Cut off a remote object at record 12, and then another at record 7, and fetch the lost offsets. The
     // broker must not continue with the next segment.
     const { remote } = context.cluster;
-    const older = await allKeys(context);
-    const topic = await mostlyRemote(context);
+    const older = await listObjectKeys(context);
+    const topic = await createMostlyRemote(context);
     // The number of bytes in a batch before the label with which the value of its record begins.
     const beforeLabel = Buffer.from(topic.nextBatch()).indexOf(topic.labelOf(23));
 

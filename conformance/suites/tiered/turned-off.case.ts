@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+import { afterTiering, createMostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 import { segmentObjects, untilRemovedBelow } from './objects.ts';
 
 export default defineCase({
@@ -15,7 +15,7 @@ export default defineCase({
     // The first 20 of 23 records are only remote. Turning tiering off with deletion moves the log start
     // offset to 20. Afterwards nothing is copied, and local retention no longer applies.
     const { expect, offers } = context;
-    const topic = await mostlyRemote(context);
+    const topic = await createMostlyRemote(context);
     await topic.untilLocalStart(20n);
     await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
     expect('TIR-018', await topic.untilOffset(offsetSpec.earliest, 20n), 'log start offset')

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { boundaryOf, outageMs, tieringPauses } from '../../testkit/tiered/tier.ts';
+import { outageMs, tierBoundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -16,7 +16,8 @@ export default defineCase({
     // Make the remote tier unavailable when offsets 0 to 4 are only there. Produce and local reads must go
     // on, and a remote Fetch must fail. When the tier is back, the segments written meanwhile are copied.
     const { client, cluster, expect, untestable } = context;
-    if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
+    if (tierBoundaryOf(context) === 'none')
+      untestable('the subject keeps no records outside its remote tier');
     const topic = await TieredTopic.create(context);
     await topic.write(8);
     await topic.untilRemote(5n);
@@ -43,7 +44,7 @@ export default defineCase({
 
     await cluster.remote.setDown(false);
     (await topic.expectRead('TIR-009', 'the records after the outage')).orStop();
-    if (boundaryOf(context) !== 'visible' || local.length < 13) return;
+    if (tierBoundaryOf(context) !== 'visible' || local.length < 13) return;
     expect(
       'TIR-009',
       await topic.untilOffset(offsetSpec.earliestLocal, 15n),

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { endsOf } from '../../testkit/producers/markers.ts';
+import { readEndOffsets } from '../../testkit/producers/markers.ts';
 import {
   newProducer,
   openPatientProducer,
   openProducer,
-  settled,
+  retryUntilFinal,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
@@ -30,11 +30,11 @@ export default defineCase({
     await client.store(topic, 0, batch([{ value: 'behind it', timestamp: await wallClock(client) }]));
 
     const successor = await newProducer(context);
-    const next = await settled(client, async () => await successor.tryInit());
+    const next = await retryUntilFinal(client, async () => await successor.tryInit());
     expect('TXN-004.1', next.errorCode, 'final error code of InitProducerId').isError('NONE').orStop();
     expect('TXN-002.2', next.producerId, 'producer id', 'other').equals(predecessor.producerId).orStop();
     expect('TXN-002.2', next.producerEpoch, 'epoch').atLeast(predecessor.producerEpoch + 1);
-    const { highWatermark, lastStableOffset } = await endsOf(context, topic);
+    const { highWatermark, lastStableOffset } = await readEndOffsets(context, topic);
     expect('TXN-004.2', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,
     );
@@ -50,7 +50,7 @@ export default defineCase({
       errorCode,
       'error code of Produce with the older epoch, before the new producer has written',
     ).isError('INVALID_PRODUCER_EPOCH');
-    expect('TXN-003.2', await endOffset(client, topic), 'log end offset after it', 'records').equals(
+    expect('TXN-003.2', await readEndOffset(client, topic), 'log end offset after it', 'records').equals(
       highWatermark,
     );
 

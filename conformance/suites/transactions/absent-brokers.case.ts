@@ -4,12 +4,15 @@ import { produceBody } from '../../driver/client/data-requests.ts';
 import { promised } from '../../driver/waits.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { groupOffsetApis, stableOffset } from '../../testkit/producers/transactional-offsets.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
-  endedWith,
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
+import {
+  finalErrorOfEndTxn,
   findCoordinator,
   fixedCoordinator,
   newProducer,
@@ -55,13 +58,18 @@ async function commitWithoutFollower(
   const { transactionalId, producerId, producerEpoch } = producer;
   const body = { transactionalId, producerId, producerEpoch, committed: true };
   const connection = await client.connect(coordinator);
-  await connection.tryRequest('EndTxn', client.version('EndTxn', classic.EndTxn), body, patience);
+  await connection.tryRequest(
+    'EndTxn',
+    client.version('EndTxn', versionsBeforeKip890.EndTxn),
+    body,
+    patience,
+  );
   await client.sleep(offerMs);
   await cluster.start(follower);
   await untilInSync(client, topic, replicas);
 
   producer.followCoordinator();
-  expect('TXN-041', await endedWith(client, producer, true), 'error code of the repeated EndTxn')
+  expect('TXN-041', await finalErrorOfEndTxn(client, producer, true), 'error code of the repeated EndTxn')
     .isError('NONE')
     .orStop();
   expect('TXN-041', await committedValues(client, topic, 1), 'committed records', 'log')
@@ -93,7 +101,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   await client.createTopic(topic, { replicas: [leader] });
   const [groupId, groupCoordinator] = await groupBeside(context, coordinator);
   await producer.add(topic);
-  await untilDone(client, 'AddOffsetsToTxn', async () => ({
+  await untilSucceeded(client, 'AddOffsetsToTxn', async () => ({
     errorCode: await producer.tryAddOffsets(groupId),
   }));
 
@@ -103,7 +111,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
     baseSequence: 0,
     transactional: true,
   });
-  const version = client.version('Produce', classic.Produce);
+  const version = client.version('Produce', versionsBeforeKip890.Produce);
   const produce = {
     ...produceBody(version, { topic, id: '', partition: 0, records: bytes }),
     transactionalId,
@@ -119,7 +127,12 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
     when: string,
   ): Promise<void> => {
     const connection = await client.connect(node);
-    const reply = await connection.tryRequest(api, client.version(api, classic[api]), body, patience);
+    const reply = await connection.tryRequest(
+      api,
+      client.version(api, versionsBeforeKip890[api]),
+      body,
+      patience,
+    );
     await connection.close();
     const errorCode = reply.kind === 'answer' ? firstErrorIn(reply.body) : 0;
     const fatal =
@@ -153,7 +166,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
       firstErrorIn(
         await client.call(
           'TxnOffsetCommit',
-          client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
+          client.version('TxnOffsetCommit', versionsBeforeKip890.TxnOffsetCommit),
           commit,
         ),
       ),
@@ -165,7 +178,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   const ended = await client.eventually(
     async () =>
       firstErrorIn(
-        await client.call('EndTxn', client.version('EndTxn', classic.EndTxn), {
+        await client.call('EndTxn', client.version('EndTxn', versionsBeforeKip890.EndTxn), {
           transactionalId,
           producerId,
           producerEpoch,

@@ -4,7 +4,7 @@ import type { Client } from '../../driver/client/client.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import {
-  endedWith,
+  finalErrorOfEndTxn,
   findCoordinator,
   fixedCoordinator,
   openProducer,
@@ -84,9 +84,14 @@ export default defineCase({
       await producer.add(topic, ...partitions);
       await writeAll(value);
       await crash(() => producer.end(committed));
-      expect('TXN-011.2', await endedWith(client, producer, committed), 'error code of the repeated EndTxn', {
-        isVacuous,
-      })
+      expect(
+        'TXN-011.2',
+        await finalErrorOfEndTxn(client, producer, committed),
+        'error code of the repeated EndTxn',
+        {
+          isVacuous,
+        },
+      )
         .isError('NONE')
         .orStop();
     }
@@ -102,7 +107,9 @@ export default defineCase({
         .isError('NONE')
         .orStop();
     }
-    expect('TXN-011.1', await endedWith(client, producer, true), 'error code of its commit', { isVacuous })
+    expect('TXN-011.1', await finalErrorOfEndTxn(client, producer, true), 'error code of its commit', {
+      isVacuous,
+    })
       .isError('NONE')
       .orStop();
 

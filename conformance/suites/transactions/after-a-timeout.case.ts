@@ -1,7 +1,7 @@
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import type { Initialized } from '../../testkit/producers/transactional-producer.ts';
 import {
   beginExpiringTransaction,
@@ -39,7 +39,7 @@ export default defineCase({
     // The record of another producer can be read when the first transaction is aborted.
     const other = await openProducer(context, { name: 'other' });
     await other.write(topic, 'in time ', { version: produceVersion });
-    await untilDone(client, 'EndTxn', async () => await other.tryEnd(true, endVersion));
+    await untilSucceeded(client, 'EndTxn', async () => await other.tryEnd(true, endVersion));
     if ((await committedValues(client, topic, 1)).length === 0)
       untestable('the transaction is not aborted (TXN-010)');
 

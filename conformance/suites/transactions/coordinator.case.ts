@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
-import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { findCoordinator, transactionApis } from '../../testkit/producers/transactions.ts';
 
@@ -21,7 +21,7 @@ export default defineCase({
     for (let i = 0; i < 6; i++) {
       const id = topicName(`id-${i}`);
       const found = await findCoordinator(client, id);
-      const partitions = await partitionsOf(client, '__transaction_state');
+      const partitions = await listedPartitions(client, '__transaction_state');
       const wanted = partitionOfKey(id, partitions.length);
       const leader = partitions.find(({ partitionIndex }) => partitionIndex === wanted)?.leaderId;
       expect('TXN-001', found, `coordinator of an id in partition ${wanted}`, 'cluster-state').equals(leader);

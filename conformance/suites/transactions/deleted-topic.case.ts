@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { finalErrorOfEndTxn, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
@@ -26,7 +26,7 @@ export default defineCase({
     await waitForDeletion(client, deleted);
 
     for (const what of ['EndTxn', 'the repeated EndTxn'])
-      expect('TXN-025', await endedWith(client, producer, committed), `error code of ${what}`)
+      expect('TXN-025', await finalErrorOfEndTxn(client, producer, committed), `error code of ${what}`)
         .isError('NONE')
         .orStop();
     await producer.add(kept);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -71,7 +71,7 @@ export default defineCase({
     await startAfter('InitProducerId with another timeout', 'Empty');
 
     if ((client.versions('EndTxn')?.max ?? 0) < 5 || !(await hasRaisedEpochs(client))) return;
-    producer.take(await untilDone(client, 'EndTxn', async () => await producer.tryEnd(false, 5)));
+    producer.take(await untilSucceeded(client, 'EndTxn', async () => await producer.tryEnd(false, 5)));
     const { transactionStartTimeMs } = await describeTransaction(client, transactionalId);
     expect('TXN-047', transactionStartTimeMs, 'start time after an abort without partitions', 'time').atLeast(
       startMs + 1n,

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import {
-  classic,
   type Initialized,
   TransactionalProducer,
+  versionsBeforeKip890,
 } from '../../testkit/producers/transactional-producer.ts';
-import { newProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { newProducer, retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -26,7 +26,7 @@ export default defineCase({
     await client.createTopic(topic);
     const current = await newProducer(context);
     const init = async (): Promise<Initialized> => {
-      const answer = await settled(client, async () => await current.tryInit(Math.min(version, 2)));
+      const answer = await retryUntilFinal(client, async () => await current.tryInit(Math.min(version, 2)));
       expect('TXN-002.1', answer.errorCode, 'error code of InitProducerId').isError('NONE').orStop();
       return answer;
     };
@@ -66,12 +66,16 @@ export default defineCase({
 
     await current.add(topic);
     await current.write(topic, 'new');
-    const before = await endOffset(client, topic);
-    const late = await old.tryWrite(topic, 'old', { version: client.version('Produce', classic.Produce) });
+    const before = await readEndOffset(client, topic);
+    const late = await old.tryWrite(topic, 'old', {
+      version: client.version('Produce', versionsBeforeKip890.Produce),
+    });
     expect('TXN-003.2', late.errorCode, 'error code of Produce with an older epoch').isError(
       'INVALID_PRODUCER_EPOCH',
     );
-    expect('TXN-003.2', await endOffset(client, topic), 'log end offset after it', 'records').equals(before);
+    expect('TXN-003.2', await readEndOffset(client, topic), 'log end offset after it', 'records').equals(
+      before,
+    );
     evidence('fenced');
     await current.finish(true);
   },

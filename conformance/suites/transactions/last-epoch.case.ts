@@ -1,11 +1,16 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  newProducer,
+  openProducer,
+  retryUntilFinal,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -20,7 +25,7 @@ const epochAt = 2 + 8;
  * epoch.
  */
 async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch: number): Promise<void> {
-  const { length } = await partitionsOf(client, internal);
+  const { length } = await listedPartitions(client, internal);
   if (length === 0) untestable(`the subject has no topic ${internal}`);
   const partition = partitionOfKey(id, length);
   const stored = (await client.fetchAll(internal, partition))
@@ -84,7 +89,7 @@ export default defineCase({
       ]);
     };
     const succeeded = async (api: string, ask: () => Promise<Initialized>): Promise<ProducerId> => {
-      const answer = await settled(client, ask);
+      const answer = await retryUntilFinal(client, ask);
       expect('TXN-039', answer.errorCode, `error code of ${api}`).isError('NONE').orStop();
       return answer;
     };

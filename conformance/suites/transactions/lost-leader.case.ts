@@ -3,7 +3,7 @@ import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
-import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { partitionState, untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
   findCoordinator,
@@ -19,7 +19,7 @@ const timeoutMs = 10_000;
 /** Returns whether the running broker has become the coordinator of this id. No subject has to allow that. */
 async function tryMoveCoordinator({ client }: CaseContext, id: string, node: number): Promise<boolean> {
   if (!Object.keys(electingApis).every((api) => client.versions(api))) return false;
-  const partitions = await partitionsOf(client, stateTopic);
+  const partitions = await listedPartitions(client, stateTopic);
   const found = partitions.find((one) => one.partitionIndex === partitionOfKey(id, partitions.length));
   if (found === undefined) return false;
   const { partitionIndex, replicaNodes } = found;

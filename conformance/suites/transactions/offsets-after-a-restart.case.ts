@@ -6,7 +6,7 @@ import {
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
 import {
-  endedWith,
+  finalErrorOfEndTxn,
   openPatientProducer,
   openProducer,
   transactionApis,
@@ -45,7 +45,7 @@ export default defineCase({
     for (const node of coordinators) await cluster.restart(node, 'clean');
     await untilServed(client, topic);
 
-    if ((await endedWith(client, producer, true)) !== NONE)
+    if ((await finalErrorOfEndTxn(client, producer, true)) !== NONE)
       untestable('the transaction cannot be committed after the restart');
     expect('TXN-054', await stableOffset(client, groupId, topic), 'offset after the commit').equals(7n);
   },

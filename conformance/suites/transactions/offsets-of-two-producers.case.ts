@@ -1,10 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import {
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -36,7 +39,7 @@ export default defineCase({
       await openProducer(context, { name: 'second' }),
     ];
     for (const producer of [first, second])
-      await untilDone(client, 'AddOffsetsToTxn', async () => ({
+      await untilSucceeded(client, 'AddOffsetsToTxn', async () => ({
         errorCode: await producer.tryAddOffsets(groupId),
       }));
 
@@ -53,7 +56,7 @@ export default defineCase({
       };
       const answer = await client.call(
         'TxnOffsetCommit',
-        client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
+        client.version('TxnOffsetCommit', versionsBeforeKip890.TxnOffsetCommit),
         body,
       );
       const rows = asList(asList(answer.topics)[0]?.partitions);

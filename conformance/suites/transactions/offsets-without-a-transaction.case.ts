@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import {
@@ -7,7 +7,10 @@ import {
   groupOffsetApis,
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import {
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -22,19 +25,19 @@ async function groupAndProducer(context: CaseContext, topic: string, name: strin
   const send = async (
     { transactionalId, producerId, producerEpoch }: TransactionalProducer,
     changes: Tree = {},
-    atMost: number = classic.TxnOffsetCommit,
+    atMost: number = versionsBeforeKip890.TxnOffsetCommit,
   ): Promise<unknown> => {
     const topics = [
       { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
     ];
     const body = { transactionalId, producerId, producerEpoch, groupId, topics, ...changes };
-    return onlyRow(
+    return onlyPartition(
       (await client.call('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
     )?.errorCode;
   };
   const read = async (): Promise<unknown> => {
     const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
-    return onlyRow((await client.call('OffsetFetch', 7, body)).topics);
+    return onlyPartition((await client.call('OffsetFetch', 7, body)).topics);
   };
   return { group, member, producer, send, read };
 }

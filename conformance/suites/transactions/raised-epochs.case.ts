@@ -2,7 +2,7 @@ import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -34,7 +34,7 @@ export default defineCase({
     await raiseTransactionVersion(client);
     const producer = await openProducer(context);
     const end = async (one: TransactionalProducer, committed: boolean): Promise<Initialized> =>
-      await untilDone(client, 'EndTxn', async () => await one.tryEnd(committed, endVersion));
+      await untilSucceeded(client, 'EndTxn', async () => await one.tryEnd(committed, endVersion));
     for (const [value, committed] of [
       ['a', true],
       ['b', false],

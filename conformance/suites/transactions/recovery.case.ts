@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  newProducer,
+  openProducer,
+  retryUntilFinal,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/recovery',
@@ -49,12 +54,14 @@ export default defineCase({
     await client.createTopic(topic);
     const forgotten = await newProducer(context, { name: 'forgotten' });
     const former = { producerId: (await client.initProducerId()).producerId, producerEpoch: 7 };
-    const fresh = await settled(client, async () => await forgotten.tryInit(version, former));
+    const fresh = await retryUntilFinal(client, async () => await forgotten.tryInit(version, former));
     expect('TXN-045.1', fresh.errorCode, 'error code for an unknown transactional id')
       .isError('NONE')
       .orStop();
     forgotten.take(fresh);
-    const added = await settled(client, async () => ({ errorCode: await forgotten.tryAddOne(topic) }));
+    const added = await retryUntilFinal(client, async () => ({
+      errorCode: await forgotten.tryAddOne(topic),
+    }));
     expect('TXN-045.2', added.errorCode, 'error code of AddPartitionsToTxn after it')
       .isError('NONE')
       .orStop();

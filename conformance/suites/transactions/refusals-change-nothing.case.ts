@@ -2,8 +2,11 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
+import { finalErrorOfEndTxn, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const id = 'TXN-028';
@@ -46,7 +49,9 @@ async function successor(context: CaseContext) {
     { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
   ];
   // Produce v12 also adds its partition to the transaction.
-  const produceVersions = new Set([classic.Produce, 12].map((most) => client.version('Produce', most)));
+  const produceVersions = new Set(
+    [versionsBeforeKip890.Produce, 12].map((most) => client.version('Produce', most)),
+  );
   const writes = [...produceVersions].map(
     (version): Refusal => ({
       id,
@@ -113,7 +118,7 @@ export default defineCase({
     // The first partition is named again, beside a new one.
     await producer.add(topic, 0, 1);
     await producer.write(topic, 'b', { partition: 1 });
-    expect(id, await endedWith(client, producer, true), 'error code of the commit')
+    expect(id, await finalErrorOfEndTxn(client, producer, true), 'error code of the commit')
       .isError('NONE')
       .orStop();
     await context.eachRequiredExample(['a0', 'b0'].entries(), async ([partition, value]) => {

@@ -3,7 +3,12 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import {
+  createOnBrokers,
+  FakeBroker,
+  fakeBrokerConfig,
+  unusedBrokerId,
+} from '../../testkit/peers/fake-broker.ts';
 import { whileServing } from '../../testkit/peers/own-requests.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
@@ -34,9 +39,9 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const producer = await openProducer(context);
     const listener = await client.listen();
-    const leader = await FakeBroker.join(context, unusedId(context), listener);
+    const leader = await FakeBroker.join(context, unusedBrokerId(context), listener);
     const name = topicName();
-    await createOn(context, name, [leader.id]);
+    await createOnBrokers(context, name, [leader.id]);
     await producer.add(name);
     await producer.end(true);
 

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { openProducer, retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const version = 5;
 
@@ -21,11 +21,11 @@ export default defineCase({
     await producer.write(topic, 'a');
     const end = (): ReturnType<typeof producer.tryEnd> => producer.tryEnd(axis.committed === true, version);
 
-    const first = await settled(client, end);
+    const first = await retryUntilFinal(client, end);
     if (first.errorCode !== NONE || first.producerEpoch <= producer.producerEpoch)
       untestable(`EndTxn v${version} does not raise the epoch`);
 
-    const repeated = await settled(client, end);
+    const repeated = await retryUntilFinal(client, end);
     expect('TXN-055', repeated.errorCode, 'error code of the repeated EndTxn').isError('NONE').orStop();
     expect('TXN-055', repeated, 'producer id and epoch of the repeated EndTxn', 'other').equals(first);
   },

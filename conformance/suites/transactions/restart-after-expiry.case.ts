@@ -2,7 +2,7 @@ import { TRANSACTIONAL_ID_NOT_FOUND } from '../../../spec/protocol/generated/err
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import {
-  endedWith,
+  finalErrorOfEndTxn,
   findCoordinator,
   openProducer,
   transactionApis,
@@ -42,7 +42,7 @@ export default defineCase({
     await producer.write(second, 'a');
 
     await cluster.restart(await findCoordinator(client, producer.transactionalId), 'kill');
-    const errorCode = await endedWith(client, producer.followCoordinator(), true);
+    const errorCode = await finalErrorOfEndTxn(client, producer.followCoordinator(), true);
     expect('TXN-011', errorCode, 'error code of the commit after the restart').isError('NONE').orStop();
     expect(
       'TXN-011',

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
@@ -27,7 +27,7 @@ async function complete(
   producer: TransactionalProducer,
   committed: boolean,
 ): Promise<TransactionalProducer> {
-  const ended = await untilDone(client, 'EndTxn', async () => await end(client, producer, committed));
+  const ended = await untilSucceeded(client, 'EndTxn', async () => await end(client, producer, committed));
   await end(client, producer, committed);
   return producer.claiming(ended);
 }
@@ -45,7 +45,7 @@ async function expectGroupAdded(context: CaseContext, committed: boolean): Promi
     { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 8n, committedMetadata: '' }] },
   ];
   const request = { transactionalId, producerId, producerEpoch, groupId, topics };
-  const { errorCode } = onlyRow((await client.call('TxnOffsetCommit', 5, request)).topics) ?? {};
+  const { errorCode } = onlyPartition((await client.call('TxnOffsetCommit', 5, request)).topics) ?? {};
   const label = 'error code of TxnOffsetCommit without AddOffsetsToTxn';
   if (!expect('TXN-036', errorCode, label).isError('NONE').passed) return;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
-import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
+import { openProducer, retryUntilFinal, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const [endVersion, produceVersion] = [5, 12];
 
@@ -19,13 +19,13 @@ export default defineCase({
     await client.createTopic(topic);
     const producer = await openProducer(context);
     await producer.write(topic, 'first', { version: produceVersion });
-    let ended = await untilDone(client, 'EndTxn', async () => await producer.tryEnd(true, endVersion));
+    let ended = await untilSucceeded(client, 'EndTxn', async () => await producer.tryEnd(true, endVersion));
     for (const committed of [false, true]) {
       if (ended.producerId !== -1n) producer.take(ended);
       const write = async () => await producer.tryWrite(topic, 'next', { version: produceVersion });
-      const { errorCode } = await settled(client, write);
+      const { errorCode } = await retryUntilFinal(client, write);
       expect('TXN-050', errorCode, 'error code of the first Produce after EndTxn').isError('NONE').orStop();
-      ended = await settled(client, async () => await producer.tryEnd(committed, endVersion));
+      ended = await retryUntilFinal(client, async () => await producer.tryEnd(committed, endVersion));
       expect('TXN-050', ended.errorCode, 'error code of the next EndTxn').isError('NONE').orStop();
     }
   },

@@ -1,9 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
+import { finalErrorOfEndTxn, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -26,7 +29,7 @@ function nextRequest(api: string, producer: TransactionalProducer, topic: string
 
 const errorOf = (answer: Tree): unknown =>
   answer.errorCode ||
-  (onlyRow(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode ?? 0);
+  (onlyPartition(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode ?? 0);
 
 export default defineCase({
   id: 'transactions/right-after-the-end',
@@ -58,7 +61,7 @@ export default defineCase({
       const { producerId, producerEpoch } = producer;
       const end = { transactionalId, producerId, producerEpoch, committed: true };
       await Promise.all([
-        connection.send('EndTxn', client.version('EndTxn', classic.EndTxn), end),
+        connection.send('EndTxn', client.version('EndTxn', versionsBeforeKip890.EndTxn), end),
         connection.send(api, client.version(api, 3), nextRequest(api, producer, topic)),
       ]);
       expect('TXN-023.1', (await receive()).errorCode, 'error code of EndTxn')
@@ -72,7 +75,7 @@ export default defineCase({
       if (api === 'InitProducerId') await producer.init();
       await producer.add(topic, 1);
       await producer.write(topic, 'aborted', { partition: 1 });
-      expect('TXN-023.1', await endedWith(client, producer, false), 'error code of the abort')
+      expect('TXN-023.1', await finalErrorOfEndTxn(client, producer, false), 'error code of the abort')
         .isError('NONE')
         .orStop();
     }

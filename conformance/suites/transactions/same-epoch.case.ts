@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
-import { endedWith, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  finalErrorOfEndTxn,
+  openProducer,
+  retryUntilFinal,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/same-epoch',
@@ -18,10 +23,10 @@ export default defineCase({
     });
     for (const [at, committed] of [true, false, true].entries()) {
       const of = `in transaction ${at + 1}`;
-      const { errorCode } = await settled(client, add);
+      const { errorCode } = await retryUntilFinal(client, add);
       expect('TXN-049', errorCode, `error code of AddPartitionsToTxn ${of}`).isError('NONE').orStop();
       await producer.write(topic, 'a');
-      expect('TXN-049', await endedWith(client, producer, committed), `error code of EndTxn ${of}`)
+      expect('TXN-049', await finalErrorOfEndTxn(client, producer, committed), `error code of EndTxn ${of}`)
         .isError('NONE')
         .orStop();
     }

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
@@ -34,7 +34,11 @@ export default defineCase({
       timeoutMs: 15_000,
       topicData: [{ name: topic, partitionData }],
     };
-    const { responses } = await client.call('Produce', client.version('Produce', classic.Produce), body);
+    const { responses } = await client.call(
+      'Produce',
+      client.version('Produce', versionsBeforeKip890.Produce),
+      body,
+    );
 
     const rows = asList(asList(responses)[0]?.partitionResponses);
     const [first, unadded, last] = [0, 1, 2].map(
@@ -46,6 +50,6 @@ export default defineCase({
     );
     expect('TXN-009', [first, last], 'error codes of the others', 'error').equals([0, 0]);
     await producer.finish(true);
-    expect('TXN-009', await endOffset(client, topic, 1), 'its log end offset').equals(0n);
+    expect('TXN-009', await readEndOffset(client, topic, 1), 'its log end offset').equals(0n);
   },
 });

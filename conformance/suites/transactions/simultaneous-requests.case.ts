@@ -1,10 +1,10 @@
 import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { together } from '../../testkit/cluster/together.ts';
+import { onlyPartition } from '../../testkit/cluster/brokers.ts';
+import { sendConcurrently } from '../../testkit/cluster/send-concurrently.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import {
   findCoordinator,
   newProducer,
@@ -38,7 +38,7 @@ export default defineCase({
     const identities: Tree[] = [];
     const inits = connections.map(() => ({ transactionalId, transactionTimeoutMs: 60_000 }));
     for (let round = 0; round < 2; round++) {
-      const answers = await together(
+      const answers = await sendConcurrently(
         connections,
         'InitProducerId',
         client.version('InitProducerId', 5),
@@ -59,14 +59,14 @@ export default defineCase({
       v3AndBelowProducerEpoch: producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     }));
-    const added = await together(
+    const added = await sendConcurrently(
       connections,
       'AddPartitionsToTxn',
-      client.version('AddPartitionsToTxn', classic.AddPartitionsToTxn),
+      client.version('AddPartitionsToTxn', versionsBeforeKip890.AddPartitionsToTxn),
       adds,
     );
     for (const partition of partitions) {
-      const row = onlyRow(added[partition]?.resultsByTopicV3AndBelow, 'resultsByPartition');
+      const row = onlyPartition(added[partition]?.resultsByTopicV3AndBelow, 'resultsByPartition');
       if (row?.partitionErrorCode !== 0) await producer.add(topic, partition);
       const { errorCode } = await client.eventually(
         async () => await producer.tryWrite(topic, 'a', { partition }),
@@ -83,7 +83,12 @@ export default defineCase({
       producerEpoch,
       committed,
     }));
-    const ended = await together(connections, 'EndTxn', client.version('EndTxn', classic.EndTxn), ends);
+    const ended = await sendConcurrently(
+      connections,
+      'EndTxn',
+      client.version('EndTxn', versionsBeforeKip890.EndTxn),
+      ends,
+    );
     const [isCommitted, isAborted] = ended.map(({ errorCode }) => errorCode === 0);
     expect('TXN-048.2', isCommitted && isAborted, 'both the commit and the abort have succeeded')
       .equals(false)

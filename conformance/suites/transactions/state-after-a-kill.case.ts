@@ -8,7 +8,7 @@ import {
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { finalErrorOfEndTxn, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -51,7 +51,7 @@ export default defineCase({
     };
     const described = await describe();
     const ofOldEpoch = 'error code of EndTxn with the previous epoch';
-    const fencing = await endedWith(
+    const fencing = await finalErrorOfEndTxn(
       client,
       before[0]!.claiming({ producerEpoch: before[0]!.producerEpoch - 1 }),
       true,
@@ -78,7 +78,7 @@ export default defineCase({
     ];
     await independently(context, async () => {
       const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
-      expect('TXN-027.1', await endedWith(client, old, true), ofOldEpoch, 'error').equals(fencing);
+      expect('TXN-027.1', await finalErrorOfEndTxn(client, old, true), ofOldEpoch, 'error').equals(fencing);
     });
     await context.eachRequiredExample(
       [
@@ -88,12 +88,12 @@ export default defineCase({
       async ([producer, result]) => {
         expect(
           'TXN-027.1',
-          await endedWith(client, producer, result),
+          await finalErrorOfEndTxn(client, producer, result),
           'error code of a repeated EndTxn',
         ).isError('NONE');
         expect(
           'TXN-027.1',
-          await endedWith(client, producer, !result),
+          await finalErrorOfEndTxn(client, producer, !result),
           'error code of EndTxn with the other result',
         ).isError('INVALID_TXN_STATE');
       },
@@ -102,7 +102,7 @@ export default defineCase({
     expect('TXN-027.2', committedOffset, 'offset of the open transaction').equals(-1n);
     expect(
       'TXN-027.1',
-      await endedWith(client, open, true),
+      await finalErrorOfEndTxn(client, open, true),
       'error code of the commit of the open transaction',
     )
       .isError('NONE')

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { listedPartitions, partitionOfKey, schemaVersionOf } from '../../testkit/cluster/internal-topics.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const internal = '__transaction_state';
@@ -17,7 +17,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const producer = await openProducer(context);
-    const { length } = await partitionsOf(client, internal);
+    const { length } = await listedPartitions(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
     const partition = partitionOfKey(producer.transactionalId, length);
     for (const committed of [true, false]) {
@@ -29,7 +29,8 @@ export default defineCase({
       const stored = (await client.fetchAll(internal, partition)).flatMap(({ records }) => records);
       const own = stored.filter(
         ({ key }) =>
-          versionOf(key!) === 0 && new TextDecoder().decode(key!.subarray(4)) === producer.transactionalId,
+          schemaVersionOf(key!) === 0 &&
+          new TextDecoder().decode(key!.subarray(4)) === producer.transactionalId,
       );
       const all = own.map(({ value }) => value![stateAt]);
       // Each retry of InitProducerId stores the state Empty again.

@@ -7,7 +7,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { finalErrorOfEndTxn, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const ofAbsentCoordinator = [COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR];
@@ -54,7 +54,7 @@ export default defineCase({
 
     expect(
       'TXN-024.2',
-      await endedWith(client, producer, true),
+      await finalErrorOfEndTxn(client, producer, true),
       'error code of the commit after the refused requests',
     )
       .isError('NONE')
@@ -62,7 +62,7 @@ export default defineCase({
     expect('TXN-024.2', await committedValues(client, topic, 1), 'committed records', 'records').equals([
       'a0',
     ]);
-    await endedWith(client, producer, true);
+    await finalErrorOfEndTxn(client, producer, true);
     if (hasLimit)
       expect(
         'TXN-024.1',

@@ -2,10 +2,10 @@ import { defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import {
   beginExpiringTransaction,
-  endedWith,
+  finalErrorOfEndTxn,
   openPatientProducer,
   openProducer,
-  settled,
+  retryUntilFinal,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -36,7 +36,7 @@ export default defineCase({
     // The abort has no deadline. But with one timeout for all transactions, the older one has been aborted
     // too.
     if (patient) {
-      const kept = await endedWith(client, patient.followCoordinator(), true);
+      const kept = await finalErrorOfEndTxn(client, patient.followCoordinator(), true);
       expect(
         'TXN-010.1',
         kept,
@@ -52,17 +52,17 @@ export default defineCase({
       client.version(api) < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     // The coordinator completes the abort only after its markers.
     // EndTxn has at most version 4, so TXN-021 does not apply.
-    const ended = await settled(client, async () => await slow.tryEnd(true));
+    const ended = await retryUntilFinal(client, async () => await slow.tryEnd(true));
     expect('TXN-010.2', ended.errorCode, 'error code of a late EndTxn').isError(fenced('EndTxn'));
     if (client.versions('AddOffsetsToTxn')) {
-      const added = await settled(client, async () => ({
+      const added = await retryUntilFinal(client, async () => ({
         errorCode: await slow.tryAddOffsets(groupIdFor(topic)),
       }));
       expect('TXN-010.2', added.errorCode, 'error code of a late AddOffsetsToTxn').isError(
         fenced('AddOffsetsToTxn'),
       );
     }
-    const written = await settled(client, async () => await slow.tryWrite(topic, 'later still '));
+    const written = await retryUntilFinal(client, async () => await slow.tryWrite(topic, 'later still '));
     expect('TXN-010.2', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');
   },
 });

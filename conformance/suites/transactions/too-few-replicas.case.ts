@@ -6,10 +6,10 @@ import { partitionState, untilInSync, untilPartition } from '../../testkit/clust
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
-  endedWith,
+  finalErrorOfEndTxn,
   newProducer,
   openProducer,
-  settled,
+  retryUntilFinal,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -123,14 +123,14 @@ export default defineCase({
     await untilInSync(client, internal, replicas);
     await context.eachExample(unchanged, async (at) => {
       const after = `after the refused ${refusals[at]!.what}`;
-      const errorCode = await endedWith(client, open[at]!, true);
+      const errorCode = await finalErrorOfEndTxn(client, open[at]!, true);
       const label = `error code of EndTxn ${after}, when the follower is back`;
       if (!expect(id, errorCode, label).isError('NONE').passed) return;
       const values = await committedValues(client, topic, 1, at);
       expect(id, values, `committed records ${after}`, 'log').equals(['a0']);
     });
     await context.eachExample(starting, async ([what, producer]) => {
-      const { errorCode } = await settled(client, async () => await producer.tryInit());
+      const { errorCode } = await retryUntilFinal(client, async () => await producer.tryInit());
       expect(id, errorCode, `error code of InitProducerId for ${what} when the follower is back`).isError(
         'NONE',
       );

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { versionsBeforeKip890 } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import { readEndOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'transactions/unadded-partition',
@@ -9,7 +9,7 @@ export default defineCase({
   checks: ['TXN-009'],
   since: '3.6',
   apis: transactionApis,
-  axes: { version: { api: 'Produce', from: 3, to: classic.Produce } },
+  axes: { version: { api: 'Produce', from: 3, to: versionsBeforeKip890.Produce } },
   minEvidence: { refused: 3 },
 
   async run(context) {
@@ -19,13 +19,15 @@ export default defineCase({
     await client.createTopic(topic, { partitions: 2 });
     const producer = await openProducer(context);
     const refused = async (when: string, partition: number): Promise<void> => {
-      const before = await endOffset(client, topic, partition);
+      const before = await readEndOffset(client, topic, partition);
       const { errorCode } = await producer.tryWrite(topic, 'lost', { partition, version });
       expect('TXN-009', errorCode, `error code ${when}`).isOneOfErrors(
         ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
         'AMB-TXN-2',
       );
-      expect('TXN-009', await endOffset(client, topic, partition), `log end offset ${when}`).equals(before);
+      expect('TXN-009', await readEndOffset(client, topic, partition), `log end offset ${when}`).equals(
+        before,
+      );
       evidence('refused');
     };
     await refused('before a transaction', 0);
@@ -36,7 +38,7 @@ export default defineCase({
       .tryWrite(topic, 'lost', { version });
     expect(
       'TXN-009',
-      await endOffset(client, topic),
+      await readEndOffset(client, topic),
       'log end offset after a batch with another producer id',
     ).equals(0n);
     await producer.write(topic, 'kept', { version });

@@ -2,19 +2,22 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import { preparation } from '../../driver/waits.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { untilDone } from '../../testkit/cluster/retries.ts';
-import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { untilSucceeded } from '../../testkit/cluster/retries.ts';
+import { createOnBrokers, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
-  endedWith,
+  type TransactionalProducer,
+  versionsBeforeKip890,
+} from '../../testkit/producers/transactional-producer.ts';
+import {
+  finalErrorOfEndTxn,
   findCoordinator,
   openProducer,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
-import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { readEndOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 const error = 'CONCURRENT_TRANSACTIONS';
@@ -37,13 +40,17 @@ async function commitWithoutFollower(context: CaseContext, follower: JoinedBroke
   const producer = await openProducer(context, { timeoutMs: 600_000 });
   const { producerId, producerEpoch, transactionalId } = producer;
   const topic = topicName();
-  await createOn(context, topic, [node, follower.id]);
+  await createOnBrokers(context, topic, [node, follower.id]);
 
   const confirm: WaitingCommit['confirm'] = async (offset) =>
     (await fetchAsFollower(context, follower, { node, topic, offset })).batches.length;
   const write: WaitingCommit['write'] = async (baseSequence) => {
     const header = { producerId, producerEpoch, baseSequence, transactional: true };
-    const options = { acks: 1, transactionalId, version: client.version('Produce', classic.Produce) };
+    const options = {
+      acks: 1,
+      transactionalId,
+      version: client.version('Produce', versionsBeforeKip890.Produce),
+    };
     return await client.produce(topic, 0, batch(records(1, await wallClock(client)), header), options);
   };
   const ends: WaitingCommit['ends'] = async () => {
@@ -53,7 +60,7 @@ async function commitWithoutFollower(context: CaseContext, follower: JoinedBroke
   };
 
   await producer.add(topic);
-  await untilDone(client, 'a transactional Produce', async () => await write(0));
+  await untilSucceeded(client, 'a transactional Produce', async () => await write(0));
   await producer.end(true);
 
   // The follower confirms the record, and not the marker behind it.
@@ -117,22 +124,25 @@ export default defineCase({
     });
 
     const other = topicName('other');
-    await createOn(context, other, [node]);
+    await createOnBrokers(context, other, [node]);
     await context.eachExample(
-      new Set([client.version('Produce', classic.Produce), client.version('Produce', classic.Produce + 1)]),
+      new Set([
+        client.version('Produce', versionsBeforeKip890.Produce),
+        client.version('Produce', versionsBeforeKip890.Produce + 1),
+      ]),
       async (version) => {
         const { errorCode } = await producer.tryWrite(other, 'early', { version });
         expect('TXN-044', errorCode, `error code of Produce version ${version}`).isError(
-          version > classic.Produce ? error : 'NOT_ENOUGH_REPLICAS',
+          version > versionsBeforeKip890.Produce ? error : 'NOT_ENOUGH_REPLICAS',
         );
-        expect('TXN-044', await endOffset(client, other), 'log end offset after it').equals(0n);
+        expect('TXN-044', await readEndOffset(client, other), 'log end offset after it').equals(0n);
       },
     );
 
     await confirm(2n);
     expect(
       'TXN-033',
-      await endedWith(client, producer, true),
+      await finalErrorOfEndTxn(client, producer, true),
       'error code of EndTxn when the follower has the marker',
     ).isError('NONE');
     expect('TXN-033', await ends(), 'final high watermark and last stable offset').equals([2n, 2n]);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -20,7 +20,7 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const source = (await described(client, TOPIC, topic, [setting])).get(setting)?.configSource;
+    const source = (await describeConfigs(client, TOPIC, topic, [setting])).get(setting)?.configSource;
     if (source !== DEFAULT_CONFIG) untestable(`the subject does not use the default of ${setting}`);
     const now = await wallClock(client);
     await context.eachExample([hourMs + 60_000n, 48n * hourMs], async (ahead) => {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
-import { offsetsOf } from '../../testkit/records/fetches.ts';
+import { offsetsInResponse } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'validation/leader-fields',
@@ -30,9 +30,12 @@ export default defineCase({
       for (let at = 0n; at < count; at++) answered.push(result.baseOffset + at);
     }
     const stored = await client.fetchAll(topic, 0);
-    expect('VAL-007.1', offsetsOf({ batches: stored }), 'offsets of the stored records', 'offset').equals(
-      answered,
-    );
+    expect(
+      'VAL-007.1',
+      offsetsInResponse({ batches: stored }),
+      'offsets of the stored records',
+      'offset',
+    ).equals(answered);
     for (const { partitionLeaderEpoch, crcValid, baseOffset } of stored) {
       if (leaderEpoch >= 0)
         expect(

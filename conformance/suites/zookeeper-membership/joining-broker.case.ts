@@ -3,9 +3,9 @@
  * partitions, and then LeaderAndIsr for its own. Metadata lists a broker exactly while it is registered.
  */
 import { defineCase } from '../../case.ts';
-import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { eventualBrokers, sortedIds } from '../../testkit/cluster/replicas.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, liveBrokersOf, requestedIndexes } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const joining = 901;
@@ -20,11 +20,11 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const nodes = sorted(cluster.nodes);
+    const nodes = sortedIds(cluster.nodes);
     const topic = topicName();
     const fake = await FakeZkBroker.open(context, joining);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node], [node, joining]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node], [node, joining]]);
     await fake.register(context);
 
     const seen = await fake.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
@@ -33,9 +33,11 @@ export default defineCase({
     expect('MEM-008', first?.api, 'first request').equals('UpdateMetadata').orStop();
     expect('MEM-007', liveBrokersOf(first!), 'live brokers in the first request').equals([...nodes, joining]);
 
-    expect('MEM-008', indexesOf(first, topic), 'partitions in the first UpdateMetadata').equals([0, 1]);
+    expect('MEM-008', requestedIndexes(first, topic), 'partitions in the first UpdateMetadata').equals([
+      0, 1,
+    ]);
     expect('MEM-008', leaderAndIsr?.api, 'later request').equals('LeaderAndIsr').orStop();
-    expect('MEM-008', indexesOf(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([1]);
+    expect('MEM-008', requestedIndexes(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([1]);
 
     const expectListed = async (ids: readonly number[], what: string): Promise<void> => {
       const listed = await eventualBrokers(client, (found) => found.join() === ids.join());

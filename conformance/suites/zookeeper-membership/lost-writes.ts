@@ -5,8 +5,8 @@ import { untestable } from '../../driver/endings.ts';
 import { zookeeperService } from '../../driver/subject/boundary-faults.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { Partition, partitionApis, withoutError } from '../../testkit/cluster/partition-requests.ts';
+import { sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 const kind = 'lost-write-responses';
 
@@ -51,9 +51,9 @@ export async function expectRecovery(
   for (const fault of faults) await cluster.beginFault(fault);
   await brokers[action](node);
 
-  const running = sorted(brokers.running).join();
+  const running = sortedIds(brokers.running).join();
   const hasIsr = await brokers.eventually(
-    async () => sorted((await partition.led())?.isr ?? []).join() === running || undefined,
+    async () => sortedIds((await partition.led())?.isr ?? []).join() === running || undefined,
   );
   const what = `the running brokers form the ISR after the ${action} of a broker`;
   expect(requirement, hasIsr === true, what, { key: action })
@@ -63,7 +63,7 @@ export async function expectRecovery(
   const records = await partition.batchOf(`${action}-${node}`);
   const row = await brokers.eventually(
     async () =>
-      await partition.atLeader(async (leader) => succeeded(await partition.produce(leader, records))),
+      await partition.atLeader(async (leader) => withoutError(await partition.produce(leader, records))),
   );
   expect(requirement, row !== undefined, `a record is acknowledged after the ${action} of a broker`)
     .equals(true)

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers, sortedIds } from '../../testkit/cluster/replicas.ts';
 import { forceElection, storedController } from '../../testkit/cluster/zk-controller.ts';
-import { eventualStored, storeAssignment } from '../../testkit/cluster/zk-topics.ts';
+import { eventualStateZnode, storeAssignment } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const [joining, joiningLater] = [901, 902];
@@ -28,7 +28,12 @@ export default defineCase({
       const topic = topicName(String(at));
       // A long wait for Metadata would let the session expire that owns the registration.
       await storeAssignment(zookeeper, topic, [[node]]);
-      const state = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
+      const state = await eventualStateZnode(
+        { client, zookeeper },
+        topic,
+        0,
+        ({ leader }) => leader === node,
+      );
       expect(
         'MEM-011',
         state?.leader,
@@ -40,7 +45,7 @@ export default defineCase({
     await fake.register(context);
     const listed = await eventualBrokers(client, (ids) => ids.includes(joining));
     expect('MEM-011', listed, 'brokers in Metadata after a new one has registered', 'cluster-state').equals([
-      ...sorted(cluster.nodes),
+      ...sortedIds(cluster.nodes),
       joining,
     ]);
     const after = await storedController(zookeeper);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { createTopicByZnode } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, requestedPartitions } from '../../testkit/peers/fake-zk-broker.ts';
 
 const restarted = 901;
 
@@ -20,7 +20,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.open(context, restarted);
     const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, restarted]]);
+    await createTopicByZnode({ client, zookeeper }, topic, [[node, restarted]]);
     await fake.register(context);
     await fake.untilReceived('LeaderAndIsr', 'MEM-008');
     const earlier = fake.requests.length;
@@ -34,7 +34,7 @@ export default defineCase({
     expect('MEM-009', later[0]?.api, 'first request with the new broker epoch')
       .equals('UpdateMetadata')
       .orStop();
-    const topics = later.map((request) => partitionsOf(request).map((partition) => partition.topic));
+    const topics = later.map((request) => requestedPartitions(request).map((partition) => partition.topic));
     expect('MEM-009', topics[0], 'topics in it').equals([topic]);
     const leaderAndIsr = later.findIndex(({ api }) => api === 'LeaderAndIsr');
     expect('MEM-009', topics[leaderAndIsr], 'topics in LeaderAndIsr').equals([topic]);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { Partition, partitionApis, withoutError } from '../../testkit/cluster/partition-requests.ts';
 
 /** The controller never sees the znode of a broker missing that restarts within this time. */
 const lateMs = 3_000;
@@ -36,7 +36,7 @@ export default defineCase({
     await cluster.mend(cluster.zookeeper!, controller);
     const row = await brokers.eventually(
       async () =>
-        await partition.atLeader(async (leader) => succeeded(await partition.produce(leader, records))),
+        await partition.atLeader(async (leader) => withoutError(await partition.produce(leader, records))),
     );
     expect(
       'GUA-003',

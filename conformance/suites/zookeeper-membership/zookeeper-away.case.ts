@@ -6,8 +6,8 @@ import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/err
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { readUpTo, recordValues, sortedIds, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation, eventualStateZnode } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const sessionTimeoutMs = 6_000;
@@ -34,7 +34,7 @@ export default defineCase({
     await client.sleep(sessionTimeoutMs * 1.5);
     const { baseOffset } = await producer.write(1, 'without');
     expect('MEM-012', baseOffset, 'offset of a record that is written with acks=all').equals(1n);
-    const read = valuesOf(await readUpTo(client, topic, 2n));
+    const read = recordValues(await readUpTo(client, topic, 2n));
     expect('MEM-012', read, 'records while ZooKeeper is down', 'log').equals(producer.acknowledged);
 
     await cluster.start(cluster.zookeeper!);
@@ -43,15 +43,20 @@ export default defineCase({
       async () => await zookeeper.children('/brokers/ids'),
       (ids) => ids.length === cluster.nodes.length,
     );
-    expect('MEM-012', sorted(registered.map(Number)), 'registered brokers when it is back').equals(
-      sorted(cluster.nodes),
+    expect('MEM-012', sortedIds(registered.map(Number)), 'registered brokers when it is back').equals(
+      sortedIds(cluster.nodes),
     );
     await client.waitFor(
       promised('MEM-012', 'the creation of a topic'),
       async () => await errorOfCreation(client, later, [[second, first]]),
       (errorCode) => errorCode === NONE || errorCode === TOPIC_ALREADY_EXISTS,
     );
-    const state = await eventualStored({ client, zookeeper }, later, 0, ({ leader }) => leader === second);
+    const state = await eventualStateZnode(
+      { client, zookeeper },
+      later,
+      0,
+      ({ leader }) => leader === second,
+    );
     expect('MEM-012', state?.leader, 'leader of a new topic', 'cluster-state').equals(second);
   },
 });

@@ -2,7 +2,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { BROKER, described } from './configs.ts';
+import { BROKER, describeConfigs } from './configs.ts';
 
 /**
  * Returns a broker setting: the value that the runner has set, or else the one in DescribeConfigs;
@@ -14,7 +14,9 @@ export async function brokerSetting(
 ): Promise<string | undefined> {
   if (config[name] !== undefined || !client.versions('DescribeConfigs')) return config[name];
   try {
-    return (await described(client, BROKER, String(cluster.nodes[0]), [name])).get(name)?.value ?? undefined;
+    return (
+      (await describeConfigs(client, BROKER, String(cluster.nodes[0]), [name])).get(name)?.value ?? undefined
+    );
   } catch (error) {
     // The cases for DescribeConfigs report a missing or unreadable response.
     if (error instanceof CaseEnded && error.ending.kind === 'unexpected') return undefined;

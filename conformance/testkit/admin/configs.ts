@@ -23,7 +23,7 @@ export const TOPIC = 2;
 export const BROKER = 4;
 
 /** The name of the broker resource that holds the defaults of all brokers. */
-export const allBrokers = '';
+export const clusterDefaultResource = '';
 
 /** Operations. */
 export const SET = 0;
@@ -59,17 +59,17 @@ export type ChangedResource = readonly [type: number, name: string, changes: rea
  * Unusual but valid settings in server.properties: retention without a time limit, a setting of a plug-in,
  * and a default that topics reject.
  */
-export const unusualFile = {
+export const unusualBrokerSettings = {
   'log.retention.hours': '-1',
   'super.users': 'User:admin',
   'default.replication.factor': '0',
 } as const;
 
 /** The requests that change configurations. */
-export const changingApis = ['AlterConfigs', 'IncrementalAlterConfigs'] as const;
+export const configChangeApis = ['AlterConfigs', 'IncrementalAlterConfigs'] as const;
 
 /** Sends a change and returns the results of the response. */
-export async function change(
+export async function sendConfigChanges(
   client: Client,
   resources: readonly ChangedResource[],
   options: ChangeOptions = {},
@@ -93,16 +93,16 @@ export async function change(
 }
 
 /** Changes the settings of these resources, and returns the error codes in the order of the results. */
-export async function errorsOf(
+export async function changeConfigs(
   client: Client,
   resources: readonly ChangedResource[],
   options: ChangeOptions = {},
 ): Promise<readonly number[]> {
-  return (await change(client, resources, options)).map((result) => result.errorCode);
+  return (await sendConfigChanges(client, resources, options)).map((result) => result.errorCode);
 }
 
 /** Sends a DescribeConfigs request and returns the results of the response. */
-export async function describeAll(
+export async function sendDescribeConfigs(
   client: Client,
   resources: readonly (readonly [type: number, name: string, keys?: readonly string[] | null])[],
   options: DescribeOptions = {},
@@ -121,24 +121,24 @@ export async function describeAll(
 }
 
 /** Sends DescribeConfigs for one resource, and returns its entries by name. */
-export async function described(
+export async function describeConfigs(
   client: Client,
   type: number,
   name: string,
   keys: readonly string[] | null = null,
   options: DescribeOptions = {},
 ): Promise<ReadonlyMap<string, ConfigEntry>> {
-  const [result] = await describeAll(client, [[type, name, keys]], options);
+  const [result] = await sendDescribeConfigs(client, [[type, name, keys]], options);
   return new Map(result?.configs.map((row) => [row.name, row]));
 }
 
 /** Returns the values of these settings of a topic, by name. */
-export async function valuesOf(
+export async function topicConfigValues(
   client: Client,
   topic: string,
   keys: readonly string[],
 ): Promise<Readonly<Record<string, string | null | undefined>>> {
-  const entries = await described(client, TOPIC, topic, keys);
+  const entries = await describeConfigs(client, TOPIC, topic, keys);
   return Object.fromEntries(keys.map((key) => [key, entries.get(key)?.value]));
 }
 
@@ -149,7 +149,7 @@ export async function setTopicConfigs(
   configs: Readonly<Record<string, string>>,
 ): Promise<void> {
   const changes = Object.entries(configs).map(([name, value]): Change => [name, SET, value]);
-  const [errorCode = UNKNOWN_SERVER_ERROR] = await errorsOf(client, [[TOPIC, topic, changes]]);
+  const [errorCode = UNKNOWN_SERVER_ERROR] = await changeConfigs(client, [[TOPIC, topic, changes]]);
   if (errorCode !== NONE)
     untestable(
       `the subject refuses to change ${Object.keys(configs).join(', ')}: ${errorName(errorCode) ?? errorCode}`,
@@ -157,19 +157,23 @@ export async function setTopicConfigs(
 }
 
 /**
- * Sets configurations of one broker, or with `allBrokers` the defaults of all. The case is untestable if the
- * subject refuses them.
+ * Sets configurations of one broker, or with `clusterDefaultResource` the defaults of all. The case is
+ * untestable if the subject refuses them.
  */
 export async function setBrokerConfigs(
   client: Client,
-  broker: number | typeof allBrokers,
+  broker: number | typeof clusterDefaultResource,
   configs: Readonly<Record<string, string>>,
 ): Promise<void> {
   const changes = Object.entries(configs).map(([name, value]): Change => [name, SET, value]);
-  const node = broker === allBrokers ? undefined : broker;
-  const [errorCode = UNKNOWN_SERVER_ERROR] = await errorsOf(client, [[BROKER, String(broker), changes]], {
-    node,
-  });
+  const node = broker === clusterDefaultResource ? undefined : broker;
+  const [errorCode = UNKNOWN_SERVER_ERROR] = await changeConfigs(
+    client,
+    [[BROKER, String(broker), changes]],
+    {
+      node,
+    },
+  );
   if (errorCode === NONE) return;
 
   const settings = `${Object.keys(configs).join(' and ')} of ${node === undefined ? 'all brokers' : 'a broker'}`;
@@ -198,22 +202,22 @@ const limits = { timeoutMs: 20_000, intervalMs: 50 };
 
 /** Describes one setting with its synonyms. */
 const entryOf = async (client: Client, [type, name, key]: ConfigKey): Promise<ConfigEntry | undefined> =>
-  (await described(client, type, name, [key], { includeSynonyms: true })).get(key);
+  (await describeConfigs(client, type, name, [key], { includeSynonyms: true })).get(key);
 
 /** Returns the last entry, for a check that must fail if `isDone` has not accepted it. */
-export const until = (
+export const untilConfig = (
   client: Client,
   key: ConfigKey,
   isDone: (entry: ConfigEntry | undefined) => boolean,
 ): Promise<ConfigEntry | undefined> => client.eventually(() => entryOf(client, key), isDone, limits);
 
 /** Describes a setting until it has this value or the time is up, and returns the last value. */
-export const untilValue = async (
+export const untilConfigValue = async (
   client: Client,
   key: ConfigKey,
   value: string,
 ): Promise<ConfigEntry['value'] | undefined> =>
-  (await until(client, key, (entry) => entry?.value === value))?.value;
+  (await untilConfig(client, key, (entry) => entry?.value === value))?.value;
 
 /** Waits until DescribeConfigs shows a change that was accepted. A timeout fails the requirement. */
 export async function waitForConfig(

@@ -17,7 +17,7 @@ import { metadataUntil, topicNamed } from '../cluster/metadata.ts';
 export type Growth = readonly [name: string, count: number, assignments?: readonly (readonly number[])[]];
 
 /** Sends CreatePartitions, and returns the results of the response. */
-export async function growResults(
+export async function sendCreatePartitions(
   client: Client,
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
@@ -36,12 +36,12 @@ export async function growResults(
 }
 
 /** Sends CreatePartitions, and returns the error codes by topic. */
-export async function grow(
+export async function createPartitions(
   client: Client,
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
 ): Promise<ReadonlyMap<string, number>> {
-  const results = await growResults(client, topics, options);
+  const results = await sendCreatePartitions(client, topics, options);
   return new Map(results.map((row) => [row.name, row.errorCode]));
 }
 
@@ -49,7 +49,11 @@ export async function grow(
  * Waits some seconds until the topic has this many partitions, all with a leader. Returns its row of
  * Metadata.
  */
-export async function grown(client: Client, name: string, partitions: number): Promise<Tree | undefined> {
+export async function untilPartitionCount(
+  client: Client,
+  name: string,
+  partitions: number,
+): Promise<Tree | undefined> {
   const version = client.version('Metadata', 12);
   const whole = (body: MetadataResponse): boolean => {
     const rows = (topicNamed(body, name)?.partitions ?? []) as readonly Tree[];
@@ -59,7 +63,7 @@ export async function grown(client: Client, name: string, partitions: number): P
 }
 
 /** The number of partitions in Metadata. */
-export async function partitionsOf(client: Client, name: string): Promise<number> {
+export async function partitionCountOf(client: Client, name: string): Promise<number> {
   const body = await client.call('Metadata', client.version('Metadata', 8), { topics: [{ name }] });
   return body.topics.find((topic) => topic.name === name)?.partitions.length ?? 0;
 }

@@ -22,7 +22,11 @@ export async function errorOfElection(
 }
 
 /** Names the same replicas in another order, which changes the preferred leader. */
-export async function reorder(client: Client, topic: string, replicas: readonly number[]): Promise<void> {
+export async function reorderReplicas(
+  client: Client,
+  topic: string,
+  replicas: readonly number[],
+): Promise<void> {
   const errorCode = await errorOfReassignment(client, topic, replicas);
   const awaited = awaitedAs('the new order of the replicas', errorCode === NONE ? 'RAS-003' : undefined);
   await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join(), awaited);

@@ -14,8 +14,8 @@ import type { CaseContext } from '../../case.ts';
 import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
-import { valuesOf } from './configs.ts';
-import { aTopic } from './topics.ts';
+import { topicConfigValues } from './configs.ts';
+import { newTopic } from './topics.ts';
 
 const suffix = 'control-settings';
 const maxMessageBytes = 1_000;
@@ -50,7 +50,7 @@ type Treatment = 'refused' | 'applied' | 'ignored' | 'unknown';
 export async function treatmentOfSettings({ client, topicName }: CaseContext): Promise<Treatment> {
   const topic = topicName(suffix);
   const configs = Object.entries(controlSettings).map(([name, value]) => ({ name, value }));
-  const body = { topics: [aTopic(topic, { configs })], timeoutMs: 30_000 };
+  const body = { topics: [newTopic(topic, { configs })], timeoutMs: 30_000 };
   const [created] = (await client.call('CreateTopics', client.version('CreateTopics', 4), body)).topics;
   if (created?.errorCode !== NONE) return created?.errorCode === INVALID_CONFIG ? 'refused' : 'unknown';
 
@@ -70,6 +70,6 @@ export async function treatmentOfSettings({ client, topicName }: CaseContext): P
 /** Whether DescribeConfigs shows any setting of the control topic as it was given. */
 export async function describesControlSettings({ client, topicName }: CaseContext): Promise<boolean> {
   if (!client.versions('DescribeConfigs')) return false;
-  const values = await valuesOf(client, topicName(suffix), Object.keys(controlSettings));
+  const values = await topicConfigValues(client, topicName(suffix), Object.keys(controlSettings));
   return Object.entries(controlSettings).some(([name, value]) => values[name] === value);
 }

@@ -1,13 +1,13 @@
 /** Begins leader epochs without a change of the leader. */
 import type { CaseContext } from '../../case.ts';
 import { partitionState, untilPartition } from '../cluster/replicas.ts';
-import { FakeBroker, unusedId } from '../peers/fake-broker.ts';
+import { FakeBroker, unusedBrokerId } from '../peers/fake-broker.ts';
 import { errorOfReassignment } from './reassignments.ts';
 
 /** Returns the id of a broker that never serves. In KRaft mode it is registered. */
 export async function absentBroker(context: CaseContext): Promise<number> {
-  if (context.cluster.zookeeper !== undefined) return unusedId(context);
-  const broker = await FakeBroker.open(context, unusedId(context));
+  if (context.cluster.zookeeper !== undefined) return unusedBrokerId(context);
+  const broker = await FakeBroker.open(context, unusedBrokerId(context));
   await broker.register('first');
   return broker.id;
 }

@@ -8,7 +8,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
-import { namesIn } from '../files/partition-directory.ts';
+import { listDirectory } from '../files/partition-directory.ts';
 
 /** Three log directories; the first one holds the metadata log. */
 export const threeDirectories = { 'log.dirs': 'data,data-2,data-3' } as const;
@@ -47,7 +47,7 @@ export interface Spread {
 }
 
 /** Describes these partitions, or all of them. */
-export async function describe(
+export async function describeLogDirs(
   client: AtBroker,
   asked: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
   version = client.version('DescribeLogDirs'),
@@ -76,25 +76,25 @@ export const directoryNumber = (path: string): number =>
   threeDirectories['log.dirs'].split(',').indexOf(path.slice(path.lastIndexOf('/') + 1));
 
 /** Describes the directory with the current replica of the partition. Ends the case if there is none. */
-export async function placeOf(context: CaseContext, topic: string, partition = 0): Promise<Described> {
-  const described = await describe(context.client, [{ topic, partitions: [partition] }]);
+export async function logDirOf(context: CaseContext, topic: string, partition = 0): Promise<Described> {
+  const described = await describeLogDirs(context.client, [{ topic, partitions: [partition] }]);
   const place = described.find(({ replicas }) => replicas.some(({ isFuture }) => !isFuture));
   return place ?? context.untestable(`no log directory lists ${topic}-${partition}`);
 }
 
 /** The path of another log directory. */
-export async function anotherThan(
+export async function otherLogDir(
   context: CaseContext,
   path: string,
   not: readonly number[] = [],
 ): Promise<string> {
-  const paths = (await describe(context.client, [])).map((one) => one.path);
+  const paths = (await describeLogDirs(context.client, [])).map((one) => one.path);
   const other = paths.find((one) => one !== path && !not.includes(directoryNumber(one)));
   return other ?? context.untestable('the subject has one log directory only');
 }
 
 /** Sends an AlterReplicaLogDirs request and returns the error code of each partition. */
-export async function move(
+export async function moveToLogDir(
   client: AtBroker,
   path: string,
   topic: string,
@@ -110,7 +110,7 @@ export async function move(
 /** Waits until the move to this directory has ended. Returns whether it has, for the caller to check. */
 export function hasMoved(client: Client, path: string, topic: string, partition = 0): Promise<boolean> {
   const isMoved = async (): Promise<boolean> => {
-    const described = await describe(client, [{ topic, partitions: [partition] }]);
+    const described = await describeLogDirs(client, [{ topic, partitions: [partition] }]);
     const [only, ...others] = described.filter(({ replicas }) => replicas.length > 0);
     return others.length === 0 && only?.path === path && !only.replicas[0]!.isFuture;
   };
@@ -118,11 +118,15 @@ export function hasMoved(client: Client, path: string, topic: string, partition 
 }
 
 /** Names of the partition's directories in each log directory, without those marked for deletion. */
-export async function placesOf(context: CaseContext, topic: string, partition = 0): Promise<string[]> {
+export async function replicaDirectories(
+  context: CaseContext,
+  topic: string,
+  partition = 0,
+): Promise<string[]> {
   const { cluster } = context;
   const places: string[] = [];
   for (const at of [0, 1, 2]) {
-    const names = await namesIn(cluster.disk(cluster.nodes[0]!, at), '.');
+    const names = await listDirectory(cluster.disk(cluster.nodes[0]!, at), '.');
     const own = names.filter((name) => name === `${topic}-${partition}` || isCopyOf(name, topic, partition));
     places.push(...own.map((name) => `${at}/${name}`));
   }
@@ -142,7 +146,7 @@ export async function expectMoved(
   // Apache Kafka renames the old directory for deletion only after it serves the new one, so both can exist
   // for a moment.
   const places = await client.eventually(
-    () => placesOf(context, topic),
+    () => replicaDirectories(context, topic),
     ({ length }) => length <= 1,
     { timeoutMs: 10_000 },
   );
@@ -164,7 +168,7 @@ export async function spreadTopic(context: CaseContext, bytes: Uint8Array): Prom
   const places: number[] = [];
   for (const partition of [0, 1, 2]) {
     await client.store(topic, partition, bytes);
-    places.push(directoryNumber((await placeOf(context, topic, partition)).path));
+    places.push(directoryNumber((await logDirOf(context, topic, partition)).path));
   }
   return { topic, places };
 }

@@ -10,9 +10,9 @@ import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { type StoredController, storedController } from '../cluster/zk-controller.ts';
 
 /** The setting that enables the migration, on controllers and on brokers in ZooKeeper mode. */
-export const migrates = { 'zookeeper.metadata.migration.enable': 'true' };
-export const migratesNoMore = { 'zookeeper.metadata.migration.enable': 'false' };
-export const inKraftMode = { ...migratesNoMore, 'process.roles': 'broker' };
+export const migrationEnabled = { 'zookeeper.metadata.migration.enable': 'true' };
+export const migrationDisabled = { 'zookeeper.metadata.migration.enable': 'false' };
+export const inKraftMode = { ...migrationDisabled, 'process.roles': 'broker' };
 
 /** Stops a node cleanly, and starts it with these settings. */
 export async function restartWith(
@@ -34,7 +34,7 @@ export interface Migration {
 }
 
 /** Reads the controller and the progress of the migration from ZooKeeper. */
-export async function migrationIn(zookeeper: ZooKeeper): Promise<Migration> {
+export async function readMigrationState(zookeeper: ZooKeeper): Promise<Migration> {
   const controller = await storedController(zookeeper);
   const progress = await zookeeper.get('/migration');
   return {
@@ -48,13 +48,13 @@ export async function migrationIn(zookeeper: ZooKeeper): Promise<Migration> {
  * Waits until the metadata are copied by a controller of a later quorum epoch than this one, and ends the
  * case if that never happens.
  */
-export async function expectCopied(
+export async function expectMetadataCopied(
   { client, expect }: Pick<CaseContext, 'client' | 'expect'>,
   zookeeper: ZooKeeper,
   after = -1,
 ): Promise<Migration> {
   const isCopied = ({ kraftEpoch, offset }: Migration): boolean => kraftEpoch > after && offset > 0;
-  const found = await client.eventually(async () => await migrationIn(zookeeper), isCopied);
+  const found = await client.eventually(async () => await readMigrationState(zookeeper), isCopied);
   const { kraftEpoch, offset } = found;
   expect(
     'MIG-023',

@@ -16,7 +16,7 @@ export async function errorOfReassignment(
 }
 
 /** The replicas of partition 0 in ListPartitionReassignments, sorted; none if it is not listed. */
-export async function inProgress(client: Client, topic: string): Promise<number[]> {
+export async function listedReassignment(client: Client, topic: string): Promise<number[]> {
   const answer = await client.call('ListPartitionReassignments', { timeoutMs: 30_000, topics: null });
   const found = answer.topics.find(({ name }) => name === topic);
   const [partition] = found?.partitions ?? [];

@@ -1,8 +1,8 @@
 /**
  * Sends CreateTopics and DeleteTopics requests, and reads their responses.
  *
- * Shape   `aTopic(name)` is a topic with one partition; `create` returns results by name, because their order
- *         has no meaning.
+ * Shape   `newTopic(name)` is a topic with one partition; `createTopics` returns results by name, because
+ *         their order has no meaning.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -19,12 +19,12 @@ import type { Draft, RequestOf } from '../../wire/messages.ts';
 export type NewTopic = Draft<CreateTopicsRequest.CreatableTopic>;
 
 /** Builds a topic for CreateTopics, by default with one partition and one replica. */
-export function aTopic(name: string, fields: NewTopic = {}): NewTopic {
+export function newTopic(name: string, fields: NewTopic = {}): NewTopic {
   return { name, numPartitions: 1, replicationFactor: 1, ...fields };
 }
 
 /** A topic with a manual assignment of replicas for each partition. */
-export function assigned(
+export function assignedTopic(
   name: string,
   replicas: readonly (readonly [number, readonly number[]])[],
   fields: NewTopic = {},
@@ -34,7 +34,7 @@ export function assigned(
 }
 
 /** Sends CreateTopics, and returns the results in the order of the response. */
-export async function createResults(
+export async function sendCreateTopics(
   client: Client,
   version: number,
   topics: readonly NewTopic[],
@@ -45,18 +45,18 @@ export async function createResults(
 }
 
 /** Sends CreateTopics, and returns the results by name. */
-export async function create(
+export async function createTopics(
   client: Client,
   version: number,
   topics: readonly NewTopic[],
   fields: RequestOf<'CreateTopics'> = {},
 ): Promise<ReadonlyMap<string, CreateTopicsResponse.CreatableTopicResult>> {
-  const results = await createResults(client, version, topics, fields);
+  const results = await sendCreateTopics(client, version, topics, fields);
   return new Map(results.map((result) => [result.name, result]));
 }
 
 /** Deletes topics by name with any version of DeleteTopics, and returns the results. */
-export async function deleteByName(
+export async function deleteTopics(
   client: Client,
   version: number,
   names: readonly string[],
@@ -76,7 +76,7 @@ async function listed(client: Client, names: readonly string[]): Promise<readonl
 const limits = { timeoutMs: 20_000, intervalMs: 50 };
 
 /** Waits until Metadata lists `wanted` of these topics or the time is up, and returns those that it lists. */
-export const existing = (
+export const existingTopics = (
   client: Client,
   names: readonly string[],
   wanted: number,

@@ -56,7 +56,7 @@ export class VoterAdministrator {
 
   /** Sends RemoveRaftVoter, and returns its error code. */
   async remove(voter: VoterKey): Promise<number> {
-    return Number((await this.#leader.request('RemoveRaftVoter', removalOf(voter))).errorCode);
+    return Number((await this.#leader.request('RemoveRaftVoter', removeVoterRequest(voter))).errorCode);
   }
 
   /** Changes kraft.version: with 1 the voters can change. Returns the error code. */
@@ -70,7 +70,7 @@ export class VoterAdministrator {
 }
 
 /** Builds the body of RemoveRaftVoter for this voter. */
-export const removalOf = ({ id, directoryId }: VoterKey): Tree => ({
+export const removeVoterRequest = ({ id, directoryId }: VoterKey): Tree => ({
   clusterId: null,
   voterId: id,
   voterDirectoryId: directoryId,

@@ -156,7 +156,7 @@ export class Brokers extends FailoverClient {
 
   /**
    * Waits for replicas in sync. If they never are, it reports that once, and from then on waits only until
-   * `isLed`.
+   * `hasAllLeaders`.
    */
   async waitForIsr<Value>(
     awaited: Awaited,
@@ -266,5 +266,5 @@ export class Brokers extends FailoverClient {
 }
 
 /** The first element of the inner list of the first element: the only partition of the only topic. */
-export const onlyRow = (topics: unknown, partitions = 'partitions'): Tree | undefined =>
+export const onlyPartition = (topics: unknown, partitions = 'partitions'): Tree | undefined =>
   asList(asList(topics)[0]?.[partitions])[0];

@@ -183,7 +183,7 @@ async function ledQuorum(
  * Waits until one of these controllers leads the quorum, and returns the quorum; `undefined` if none ever
  * does.
  */
-export const leaderAmong = async (
+export const quorumLedByOneOf = async (
   context: Pick<Surroundings, 'client'>,
   controllers: readonly number[],
 ): Promise<Quorum | undefined> =>
@@ -196,7 +196,7 @@ export const leaderAmong = async (
  * Waits until one of these controllers, by default any, leads the quorum. A timeout ends the case as
  * `awaited` says.
  */
-export async function untilLed(
+export async function untilQuorumLeader(
   context: Surroundings,
   among = context.cluster.controllers,
   awaited = preparation('a leader of the quorum'),

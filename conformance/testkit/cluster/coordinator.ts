@@ -14,7 +14,7 @@ import { type Awaited, endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { BROKER } from '../admin/configs.ts';
 import type { Brokers } from './brokers.ts';
-import { isInSync, isLed, survivesOneLoss, viewInSync, viewOf } from './durable-topics.ts';
+import { hasAllLeaders, isInSync, readTopicView, survivesOneLoss, viewInSync } from './durable-topics.ts';
 
 const kinds = {
   group: { topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
@@ -26,7 +26,7 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 /** The errors after which a client looks for the coordinator again. */
-export const elsewhere = [
+export const coordinatorMovedErrors = [
   'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
   'NOT_COORDINATOR',
@@ -115,9 +115,9 @@ export class Coordinator {
     const { topic } = kinds[this.#kind];
     const { partitions } = await brokers.waitForIsr(
       viewInSync(brokers, topic),
-      async () => await viewOf(brokers, topic),
+      async () => await readTopicView(brokers, topic),
       (view) => view.partitions.length === 0 || isInSync(view),
-      (view) => view.partitions.length === 0 || isLed(view),
+      (view) => view.partitions.length === 0 || hasAllLeaders(view),
     );
     if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }
@@ -158,7 +158,7 @@ export class Coordinator {
    */
   async #lackOfReplicas(): Promise<string | undefined> {
     const { topic, setting } = kinds[this.#kind];
-    const view = await viewOf(this.brokers, topic);
+    const view = await readTopicView(this.brokers, topic);
     if (!view?.partitions.some(({ replicas }) => replicas.length < 3)) return undefined;
     const cause = `${topic} has fewer than three replicas`;
     if (this.#kind !== 'group' || (await this.#isSetToFewReplicas()))

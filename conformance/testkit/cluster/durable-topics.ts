@@ -12,7 +12,7 @@ import { settingsToTry } from '../../driver/topics/topic-settings.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';
-import { topicNamed, withoutCreation } from './metadata.ts';
+import { metadataWithoutCreation, topicNamed } from './metadata.ts';
 import { isServedByAll } from './shared-storage.ts';
 
 export const topicApis = { Metadata: 1, CreateTopics: 1 };
@@ -20,7 +20,10 @@ export const topicApis = { Metadata: 1, CreateTopics: 1 };
 type Configs = Readonly<Record<string, string>>;
 
 /** A cluster that replicates in another way may not know these settings. */
-export const durability: Configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+export const durableTopicSettings: Configs = {
+  'min.insync.replicas': '2',
+  'unclean.leader.election.enable': 'false',
+};
 const timeoutMs = 5_000;
 
 export interface PartitionView {
@@ -44,9 +47,13 @@ export interface View {
 }
 
 /** Reads the brokers and the topic from the Metadata of this broker, or of any that runs. */
-export async function viewOf(brokers: Brokers, topic: string, node?: number): Promise<View | undefined> {
+export async function readTopicView(
+  brokers: Brokers,
+  topic: string,
+  node?: number,
+): Promise<View | undefined> {
   const version = brokers.client.version('Metadata', 12);
-  const body = withoutCreation(brokers.client, version, [topic]);
+  const body = metadataWithoutCreation(brokers.client, version, [topic]);
   const isByName = body.topics?.length === 1;
   const answer = await brokers.call(node, 'Metadata', body, version);
   if (answer === undefined) return undefined;
@@ -96,11 +103,11 @@ export const replicasInSync = ({ lastReturn, isWhole }: Brokers, topic: string):
 export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
 
 /** Whether the topic has partitions, each with a leader. */
-export const isLed = ({ partitions }: View): boolean =>
+export const hasAllLeaders = ({ partitions }: View): boolean =>
   partitions.length > 0 && partitions.every(({ leader }) => leader >= 0);
 
 /** Whether every partition has a leader, and all of its replicas are in sync. */
-export const isInSync = (view: View): boolean => isLed(view) && view.partitions.every(hasWholeIsr);
+export const isInSync = (view: View): boolean => hasAllLeaders(view) && view.partitions.every(hasWholeIsr);
 
 /**
  * Describes a wait for all replicas to be in sync. Its timeout shows the first partition of the `View` that
@@ -115,20 +122,20 @@ export const viewInSync = (brokers: Brokers, topic: string): Awaited => ({
  * Waits until every broker lists all replicas of the topic as in sync. Only then may the loss of one broker
  * be expected to do no harm.
  */
-export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
+export async function untilTopicInSync(brokers: Brokers, topic: string): Promise<View> {
   const views: View[] = [];
   const listsAll = (view: View): boolean => brokers.running.every((id) => isListed(view, id));
   const isComplete = (view: View): boolean => isInSync(view) && listsAll(view);
 
   for (const node of brokers.running) {
-    const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
+    const read = async (): Promise<View | undefined> => await readTopicView(brokers, topic, node);
     if (brokers.lastReturn === 'resume')
       await brokers.waitFor(
         promised('GUA-008', `all brokers in the Metadata of broker ${node}`),
         read,
         listsAll,
       );
-    views.push(await brokers.waitForIsr(viewInSync(brokers, topic), read, isComplete, isLed));
+    views.push(await brokers.waitForIsr(viewInSync(brokers, topic), read, isComplete, hasAllLeaders));
   }
   return views[0]!;
 }
@@ -143,8 +150,12 @@ export async function createDurableTopic(
   { partitions = 1, configs = {} as Configs, optionalConfigs = {} as Configs } = {},
 ): Promise<View> {
   const shape = { name, partitions, replicationFactor: 3 };
-  await createTopic(brokers, { ...shape, configs, optionalConfigs: { ...durability, ...optionalConfigs } });
-  return await untilInSync(brokers, name);
+  await createTopic(brokers, {
+    ...shape,
+    configs,
+    optionalConfigs: { ...durableTopicSettings, ...optionalConfigs },
+  });
+  return await untilTopicInSync(brokers, name);
 }
 
 interface NewTopic {
@@ -190,7 +201,7 @@ async function hasFencedBroker(brokers: Brokers): Promise<boolean> {
  */
 async function createUnlessListed(brokers: Brokers, topic: NewTopic): Promise<number> {
   return await brokers.waitFor(brokers.topicChange(`the creation of ${topic.name}`), async () => {
-    if ((await viewOf(brokers, topic.name))?.partitions.length) return errorCodes.NONE;
+    if ((await readTopicView(brokers, topic.name))?.partitions.length) return errorCodes.NONE;
     const errorCode = await errorOfCreation(brokers, topic, false);
     return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? undefined : errorCode;
   });
@@ -282,7 +293,7 @@ export async function deleteTopic(brokers: Brokers, name: string): Promise<void>
 }
 
 /** The value of a topic's setting, as this broker describes it. */
-export async function settingOf(
+export async function topicSettingAt(
   brokers: Brokers,
   node: number,
   topic: string,

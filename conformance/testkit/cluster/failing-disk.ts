@@ -2,14 +2,14 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { describe, directoryNumber, move } from '../admin/log-dirs.ts';
+import { describeLogDirs, directoryNumber, moveToLogDir } from '../admin/log-dirs.ts';
 import { IdempotentProducer } from '../producers/idempotent-producer.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 import { untilInSync } from './replicas.ts';
 
 /** Entries of log.dirs. The first one has the metadata log. */
-export const [working, failing] = [0, 1];
+export const [workingLogDir, failingLogDir] = [0, 1];
 
 export const twoDirectories = {
   'log.dirs': 'data,data-2',
@@ -19,7 +19,7 @@ export const twoDirectories = {
 };
 
 /** Creates a topic with one partition, whose replica on the broker is in this directory, and writes to it. */
-export async function topicIn(
+export async function createTopicInLogDir(
   { client, topicName }: CaseContext,
   name: string,
   replicas: readonly number[],
@@ -36,9 +36,9 @@ export async function topicIn(
   await producer.write(3, 'before-');
   const atBroker = { call: (await client.connect(broker)).call, version: client.version.bind(client) };
   const moveUnlessThere = async (): Promise<boolean> => {
-    const described = await describe(atBroker, [{ topic, partitions: [0] }]);
+    const described = await describeLogDirs(atBroker, [{ topic, partitions: [0] }]);
     const target = described.find(({ path }) => directoryNumber(path) === directory);
-    if (target?.replicas.length === 0) await move(atBroker, target.path, topic, [0]);
+    if (target?.replicas.length === 0) await moveToLogDir(atBroker, target.path, topic, [0]);
     return target?.replicas[0]?.isFuture === false;
   };
   await client.waitFor(preparation(`${topic}-0 in log directory ${directory}`), moveUnlessThere, Boolean);

@@ -1,7 +1,7 @@
 /** Brokers that are registered but do not serve. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { brokersOf, byName } from './metadata.ts';
+import { brokersOf, metadataRequest } from './metadata.ts';
 
 /** The state of one broker in a DescribeCluster response. */
 export async function describedState(
@@ -25,7 +25,7 @@ export async function withAllBrokers<Result>(
 ): Promise<Result> {
   const version = client.version('Metadata', 12);
   const requireAll = async (): Promise<void> => {
-    const listed = brokersOf(await client.call('Metadata', version, byName(version, [])));
+    const listed = brokersOf(await client.call('Metadata', version, metadataRequest(version, [])));
     if (listed.length < cluster.nodes.length) untestable('Metadata does not list all brokers');
   };
   await requireAll();

@@ -11,8 +11,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded, hasCause, untestable } from '../../driver/endings.ts';
 import { brokerSetting } from '../admin/broker-settings.ts';
-import { steadyReplicas } from '../admin/move-leader.ts';
-import { aBatch } from '../records/waiting-fetch.ts';
+import { longLagSettings } from '../admin/move-leader.ts';
+import { oneRecordBatch } from '../records/waiting-fetch.ts';
 import { controllerOf } from './controllers.ts';
 import { listedBrokers, partitionState, untilInSync } from './replicas.ts';
 
@@ -26,11 +26,11 @@ export const followerFetchMs = 700;
 /** A write that a cut does not hold back is replicated within this time. */
 const replicationMs = 700;
 
-/** The needs of a case whose only fault is one pause of the last broker of `rolesOf`. */
+/** The needs of a case whose only fault is one pause of the last broker of `chooseRoles`. */
 export const withPausedFollower = {
   nodes: 3,
   needs: ['pause'],
-  optionalConfig: steadyReplicas,
+  optionalConfig: longLagSettings,
   destructive: true,
   sharesFaults: true,
 } as const;
@@ -38,7 +38,7 @@ export const withPausedFollower = {
 export type Roles = readonly [leader: number, other: number, held: number];
 
 /** Chooses the leader, another follower and the follower to hold back, which is not the controller. */
-export async function rolesOf({ client, cluster }: CaseContext): Promise<Roles> {
+export async function chooseRoles({ client, cluster }: CaseContext): Promise<Roles> {
   const controller = await controllerOf(client);
   const held = cluster.nodes.findLast((node) => node !== controller)!;
   const [leader, other] = cluster.nodes.filter((node) => node !== held);
@@ -188,9 +188,11 @@ export async function cutAndProve(
   const [topic, replicas] = [topicName('cut'), [leader, ...followers]];
   await client.createTopic(topic, { replicas });
   await untilInSync(client, topic, replicas);
-  await client.store(topic, 0, await aBatch(client));
+  await client.store(topic, 0, await oneRecordBatch(client));
   for (const node of followers) await cluster.cut(leader, node);
-  const { errorCode } = await client.produce(topic, 0, await aBatch(client), { timeoutMs: replicationMs });
+  const { errorCode } = await client.produce(topic, 0, await oneRecordBatch(client), {
+    timeoutMs: replicationMs,
+  });
   if (errorCode !== NONE) return;
   for (const node of followers) await cluster.mend(leader, node);
   untestable(

@@ -1,7 +1,7 @@
 /**
  * The topics in which coordinators keep their state.
  *
- * Shape   `partitionsOf` is empty if the subject has no such topic.
+ * Shape   `listedPartitions` is empty if the subject has no such topic.
  */
 
 import type { Client } from '../../driver/client/client.ts';
@@ -15,7 +15,7 @@ export function partitionOfKey(key: string, partitions: number): number {
 }
 
 /** Returns the partitions of a topic from Metadata. */
-export async function partitionsOf(client: Client, topic: string): Promise<readonly MetadataPartition[]> {
+export async function listedPartitions(client: Client, topic: string): Promise<readonly MetadataPartition[]> {
   const metadata = await client.call('Metadata', client.version('Metadata', 8), {
     topics: [{ name: topic }],
   });
@@ -24,4 +24,4 @@ export async function partitionsOf(client: Client, topic: string): Promise<reado
 }
 
 /** The version with which a key or value of these topics begins. */
-export const versionOf = (bytes: Uint8Array): number => (bytes[0]! << 8) | bytes[1]!;
+export const schemaVersionOf = (bytes: Uint8Array): number => (bytes[0]! << 8) | bytes[1]!;

@@ -13,9 +13,9 @@
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
+import { backgroundTimeoutMs } from './background-timeout.ts';
 import { controllerOf } from './controllers.ts';
 import { cutAndProve, lagTimeOf } from './held-followers.ts';
-import { patienceFor } from './patience.ts';
 import { partitionState, untilInSync } from './replicas.ts';
 import { storeAtLeader } from './replicated-topic.ts';
 
@@ -31,7 +31,7 @@ export const withCutOffFollower = {
 } as const;
 
 /** A short `replica.lag.time.max.ms`, for `optionalConfig`. */
-export const shortLag = { 'replica.lag.time.max.ms': '2000' };
+export const shortLagSettings = { 'replica.lag.time.max.ms': '2000' };
 
 export interface LaggingRoles {
   readonly leader: number;
@@ -82,7 +82,7 @@ export async function cutOffFollower(
     promised('ISR-001', 'an ISR without the follower that is cut off'),
     async () => await partitionState(client, topic),
     (found) => found.leader !== leader || !found.isr.includes(follower),
-    { timeoutMs: patienceFor(2 * (await lagTimeOf(context))) },
+    { timeoutMs: backgroundTimeoutMs(2 * (await lagTimeOf(context))) },
   );
   if (state.leader === leader) return;
   const reason = 'the leader changed while a follower was cut off';

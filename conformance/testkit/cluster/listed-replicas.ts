@@ -7,7 +7,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { untestable } from '../../driver/endings.ts';
 import { Brokers } from './brokers.ts';
-import { askController, isLed, viewOf } from './durable-topics.ts';
+import { askController, hasAllLeaders, readTopicView } from './durable-topics.ts';
 
 type Context = Pick<CaseContext, 'client' | 'cluster' | 'enforces' | 'topicName'>;
 
@@ -31,7 +31,7 @@ async function hasMoreReplicas(brokers: Brokers, name: string): Promise<boolean>
   const version = brokers.client.version('CreateTopics', 7);
   const created = (await askController(brokers, 'CreateTopics', version, body))?.topics[0];
   if (created?.errorCode !== NONE || created.replicationFactor !== 1) return false;
-  const view = await brokers.eventually(async () => await viewOf(brokers, name), isLed);
+  const view = await brokers.eventually(async () => await readTopicView(brokers, name), hasAllLeaders);
   return (view?.partitions[0]?.replicas.length ?? 0) > 1;
 }
 

@@ -20,7 +20,7 @@ export const topicNamed = <Topic extends { readonly name: string | null }>(
 ): Topic | undefined => body.topics.find((topic) => topic.name === name);
 
 /** A Metadata request for topics by name. From version 4 on it disables auto-creation. */
-export function byName(version: number, names: readonly string[]): RequestOf<'Metadata'> {
+export function metadataRequest(version: number, names: readonly string[]): RequestOf<'Metadata'> {
   const topics = names.map((name) => ({ name }));
   return version >= 4 ? { topics, allowAutoTopicCreation: false } : { topics };
 }
@@ -29,12 +29,12 @@ export function byName(version: number, names: readonly string[]): RequestOf<'Me
  * A Metadata request about topics that may not exist. It asks for all topics where a request by name would
  * create them: before version 4, and on a broker that violates META-006.
  */
-export function withoutCreation(
+export function metadataWithoutCreation(
   { preconditions }: Pick<Client, 'preconditions'>,
   version: number,
   names: readonly string[],
 ): RequestOf<'Metadata'> {
-  if (version >= 4 && !preconditions.learnt.createsNamedTopics) return byName(version, names);
+  if (version >= 4 && !preconditions.learnt.createsNamedTopics) return metadataRequest(version, names);
   return { topics: version === 0 ? [] : null };
 }
 
@@ -42,7 +42,11 @@ export function withoutCreation(
  * Removes from a Metadata response what can change between requests: throttle time, controller, placement and
  * order.
  */
-export function settled({ throttleTimeMs: _throttle, controllerId: _controller, ...rest }: Tree): Tree {
+export function stablePartOfMetadata({
+  throttleTimeMs: _throttle,
+  controllerId: _controller,
+  ...rest
+}: Tree): Tree {
   const body = rest as MetadataResponse;
   const topics = body.topics
     .toSorted((a, b) => String(a.name).localeCompare(String(b.name)))

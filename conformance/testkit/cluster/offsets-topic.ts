@@ -5,7 +5,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 
-export const internal = '__consumer_offsets';
+export const offsetsTopic = '__consumer_offsets';
 
 /**
  * Makes the broker create the topic: by FindCoordinator, then by auto-creation. The case ends as untestable
@@ -21,7 +21,7 @@ export async function ensureInternalTopic({ client, topicName, untestable }: Cas
     }
     const create = attempts++ >= 25;
     const answer = await client.call('Metadata', metadata, {
-      topics: [{ name: internal }],
+      topics: [{ name: offsetsTopic }],
       ...(metadata >= 4 ? { allowAutoTopicCreation: create } : {}),
     });
     const topic = answer.topics[0];

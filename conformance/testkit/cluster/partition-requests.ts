@@ -19,8 +19,8 @@ import type { Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
-import { type Brokers, onlyRow } from './brokers.ts';
-import { type PartitionView, topicApis, viewOf } from './durable-topics.ts';
+import { type Brokers, onlyPartition } from './brokers.ts';
+import { type PartitionView, readTopicView, topicApis } from './durable-topics.ts';
 
 export const partitionApis = { ...topicApis, Produce: 3, Fetch: 4, ListOffsets: 1 };
 
@@ -54,7 +54,7 @@ export class Partition {
 
   /** The partition in the Metadata of this broker or of any, if it names a leader that runs. */
   async led(node?: number): Promise<PartitionView | undefined> {
-    const view = await viewOf(this.brokers, this.topic, node);
+    const view = await readTopicView(this.brokers, this.topic, node);
     const found = view?.partitions.find(({ partition }) => partition === this.index);
     return found && this.brokers.running.includes(found.leader) ? found : undefined;
   }
@@ -112,7 +112,7 @@ export class Partition {
     records: Uint8Array,
     options: WriteOptions = {},
   ): Promise<ProducedRow | undefined> {
-    return producedRow(await this.brokers.ask(node, ...this.produceRequest(records, options)));
+    return producedPartition(await this.brokers.ask(node, ...this.produceRequest(records, options)));
   }
 
   /** Sends Fetch to this broker, and returns the partition's row of the response, if any. */
@@ -175,11 +175,11 @@ export class Partition {
 }
 
 /** The only partition of a Produce response. */
-export const producedRow = (answer: Tree | undefined): ProducedRow | undefined =>
-  onlyRow(answer?.responses, 'partitionResponses') as ProducedRow | undefined;
+export const producedPartition = (answer: Tree | undefined): ProducedRow | undefined =>
+  onlyPartition(answer?.responses, 'partitionResponses') as ProducedRow | undefined;
 
 /** The row if it has no error. */
-export const succeeded = <Row extends { readonly errorCode: number }>(
+export const withoutError = <Row extends { readonly errorCode: number }>(
   row: Row | undefined,
 ): Row | undefined => (row?.errorCode === NONE ? row : undefined);
 

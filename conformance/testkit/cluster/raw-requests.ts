@@ -1,8 +1,8 @@
 /**
  * Builds requests as bytes, so that cases can send invalid ones.
  *
- * Shape   `plainPayload(api, version)` is a valid request without effect; `sendAlone` sends a payload on a
- *         new connection.
+ * Shape   `validPayload(api, version)` is a valid request without effect; `sendOnNewConnection` sends a
+ *         payload on a new connection.
  * Errors  a closed connection and a timeout are returned as values.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -17,12 +17,12 @@ export const clientId = 'ktck';
 const protocols = [{ name: 'range', metadata: new Uint8Array(0) }];
 
 /** Joins the parts of a frame. */
-export function bytesOf(...parts: readonly (Uint8Array | readonly number[])[]): Uint8Array {
+export function joinFrame(...parts: readonly (Uint8Array | readonly number[])[]): Uint8Array {
   return Uint8Array.from(parts.flatMap((part) => [...part]));
 }
 
 /** Builds a valid request body that changes nothing. */
-export function plainBody(api: string, version: number): Tree {
+export function validBody(api: string, version: number): Tree {
   if (api === 'ApiVersions')
     return version >= 3 ? { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' } : {};
   if (api === 'Produce') return { acks: 1, timeoutMs: 1_000, topicData: [] };
@@ -45,17 +45,17 @@ export function plainBody(api: string, version: number): Tree {
 }
 
 /** The payload of a valid request; `header` replaces header fields. */
-export function plainPayload(api: string, version: number, header: Partial<RequestHeader> = {}): Uint8Array {
-  return encodeRequest(api, version, plainBody(api, version), { correlationId: 7, clientId, ...header });
+export function validPayload(api: string, version: number, header: Partial<RequestHeader> = {}): Uint8Array {
+  return encodeRequest(api, version, validBody(api, version), { correlationId: 7, clientId, ...header });
 }
 
-/** The position of the body in a payload of `plainPayload`. */
+/** The position of the body in a payload of `validPayload`. */
 export function bodyStart(api: string, version: number): number {
   return 10 + clientId.length + (headerVersion(api, 'Request', version) === 2 ? 1 : 0);
 }
 
 /** Sends a payload on a new connection and returns the reply. */
-export async function sendAlone(client: Client, payload: Uint8Array): Promise<RawReply> {
+export async function sendOnNewConnection(client: Client, payload: Uint8Array): Promise<RawReply> {
   const connection = await client.connect();
   await connection.sendFrame(payload);
   const reply = await connection.receiveFrame();

@@ -22,8 +22,8 @@ import { preparation, promised } from '../../driver/waits.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { contents } from '../records/batches.ts';
 import { logStartOf } from '../records/fetches.ts';
-import { byName, topicNamed } from './metadata.ts';
-import { patienceFor } from './patience.ts';
+import { backgroundTimeoutMs } from './background-timeout.ts';
+import { metadataRequest, topicNamed } from './metadata.ts';
 
 /** A partition in a Metadata response. Lists of brokers are sorted, except `replicas`. */
 export interface PartitionState {
@@ -38,7 +38,7 @@ export interface PartitionState {
 /**
  * Sorts broker ids, as a `PartitionState` has them. The first node of a cluster need not have the lowest one.
  */
-export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])].sort((a, b) => a - b);
+export const sortedIds = (ids: unknown): number[] => [...(ids as readonly number[])].sort((a, b) => a - b);
 
 /** How long Metadata is repeated while the broker cannot describe a topic yet. */
 const undescribedMs = 500;
@@ -54,7 +54,7 @@ export async function partitionState(
 ): Promise<PartitionState> {
   const version = client.version('Metadata', 12);
   const ask = async () =>
-    topicNamed(await connection.call('Metadata', version, byName(version, [topic])), topic);
+    topicNamed(await connection.call('Metadata', version, metadataRequest(version, [topic])), topic);
   let found = await ask();
   if (found?.errorCode === LEADER_NOT_AVAILABLE && found.partitions.length === 0)
     found = await client.within(undescribedMs, ask, (each) => each?.errorCode !== LEADER_NOT_AVAILABLE);
@@ -74,15 +74,15 @@ export async function partitionState(
     leader: row.leaderId,
     leaderEpoch: row.leaderEpoch ?? -1,
     replicas: row.replicaNodes,
-    isr: sorted(row.isrNodes),
-    offline: sorted(row.offlineReplicas ?? []),
+    isr: sortedIds(row.isrNodes),
+    offline: sortedIds(row.offlineReplicas ?? []),
   };
 }
 
 /** Returns the sorted ids of the brokers in Metadata. */
 export async function listedBrokers(client: Client): Promise<number[]> {
   const body = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
-  return sorted(body.brokers.map(({ nodeId }) => nodeId));
+  return sortedIds(body.brokers.map(({ nodeId }) => nodeId));
 }
 
 /** Describes a wait that a requirement promises, or without one a wait that only prepares the case. */
@@ -116,7 +116,7 @@ type Condition = (state: PartitionState) => boolean;
 export const hasIsr =
   (brokers: readonly number[]): Condition =>
   ({ isr }) =>
-    isr.join() === sorted(brokers).join();
+    isr.join() === sortedIds(brokers).join();
 
 /** Polls partition 0 until `isDone` holds or the time is up, and returns its last state. */
 export const eventualPartition = async (
@@ -187,7 +187,7 @@ export const untilLeader = async (
     awaitedAs(`the leader ${brokers.join(' or ')}`, promisedBy),
     async () => await partitionState(client, topic),
     ({ leader }) => brokers.includes(leader),
-    { timeoutMs: Math.max(90_000, patienceFor(cluster.waits.failoverMs)) },
+    { timeoutMs: Math.max(90_000, backgroundTimeoutMs(cluster.waits.failoverMs)) },
   );
 
 /** Waits until the broker behind the connection knows this leader of partition 0, by default any. */
@@ -266,5 +266,5 @@ export const untilLogStart = async (client: Client, topic: string, offset: bigin
   );
 
 /** The values of records, in order. */
-export const valuesOf = (batches: readonly ParsedBatch[]): (string | null)[] =>
+export const recordValues = (batches: readonly ParsedBatch[]): (string | null)[] =>
   contents(batches).map(({ value }) => value);

@@ -10,7 +10,7 @@ import { untilInSync } from './replicas.ts';
  * Creates a topic with a replica on every broker, writes the records `a0`, `a1`, … with acks=all, and waits
  * for the full ISR.
  */
-export async function replicatedTopic(
+export async function createReplicatedTopic(
   { client, cluster, topicName }: CaseContext,
   { count, minInSync }: { readonly count: number; readonly minInSync?: number },
 ) {

@@ -13,7 +13,7 @@ export function mustSucceed(api: string, errorCode: unknown): void {
 }
 
 /** Sends a request until it succeeds, for at most 30 seconds. */
-export async function untilDone<Result extends { readonly errorCode: number }>(
+export async function untilSucceeded<Result extends { readonly errorCode: number }>(
   client: Waiter,
   api: string,
   attempt: () => Promise<Result>,

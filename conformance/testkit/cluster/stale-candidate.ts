@@ -6,7 +6,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
-import { partitionState, untilListed, valuesOf } from './replicas.ts';
+import { partitionState, recordValues, untilListed } from './replicas.ts';
 
 /** Enough time for a controller to elect the wrong replica. */
 const electionMs = 1_500;
@@ -62,7 +62,7 @@ export async function expectKeptWithoutStaleReplica(
   await cluster.start(last);
   await client.waitFor(promised('GUA-009', 'both replicas in the ISR'), state, ({ isr }) => isr.length === 2);
   await storeValue(client, { topic, partition }, 'later');
-  const read = valuesOf(await client.fetchAll(topic, partition));
+  const read = recordValues(await client.fetchAll(topic, partition));
   const lost = acknowledged.filter((value) => !read.includes(value));
   const meaning = { key: 'kept-after-stale-leader', compares: 'lost-records' } as const;
   expect(requirements.records, lost, 'acknowledged records that the leader lacks', meaning).equals([]);

@@ -10,10 +10,10 @@ import {
   createDurableTopic,
   deleteTopic,
   errorOfCreation,
-  settingOf,
+  readTopicView,
+  topicSettingAt,
   tryCreateTopic,
   type View,
-  viewOf,
 } from './durable-topics.ts';
 
 const setting = 'retention.ms';
@@ -92,7 +92,7 @@ export class TopicChanges {
       .isError('NONE')
       .orStop();
     const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
-      const found = await viewOf(brokers, name);
+      const found = await readTopicView(brokers, name);
       const least = this.#retried.has(name) ? 1 : 2;
       return found !== undefined && found.partitions.length >= least ? found : undefined;
     });
@@ -160,7 +160,7 @@ export class TopicChanges {
     const { client, canCheck } = this.#context;
     const isShown = async (): Promise<boolean> => {
       for (const node of this.#brokers.running)
-        if ((await settingOf(this.#brokers, node, name, setting)) === configs[setting]) return true;
+        if ((await topicSettingAt(this.#brokers, node, name, setting)) === configs[setting]) return true;
       return false;
     };
     this.#hasSetting ??=
@@ -183,10 +183,13 @@ export class TopicChanges {
   }
 
   async #described(node: number, topic: string): Promise<Fields | undefined> {
-    const view = await viewOf(this.#brokers, topic, node);
+    const view = await readTopicView(this.#brokers, topic, node);
     if (view === undefined) return undefined;
     if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return unknownTopic;
     if (!this.#hasSetting) return this.#shapeOf(topic, view);
-    return { ...this.#shapeOf(topic, view), [setting]: await settingOf(this.#brokers, node, topic, setting) };
+    return {
+      ...this.#shapeOf(topic, view),
+      [setting]: await topicSettingAt(this.#brokers, node, topic, setting),
+    };
   }
 }

@@ -1,6 +1,6 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FailoverClient } from '../../driver/client/failover-client.ts';
-import { topicNamed, withoutCreation } from './metadata.ts';
+import { metadataWithoutCreation, topicNamed } from './metadata.ts';
 
 /**
  * Returns the partitions that do not exist according to every running broker. One that has just started may
@@ -12,7 +12,7 @@ export async function vanishedAmong<Place extends { readonly topic: string; read
 ): Promise<readonly Place[]> {
   const version = brokers.client.version('Metadata', 12);
   const names = [...new Set(places.map(({ topic }) => topic))];
-  const body = withoutCreation(brokers.client, version, names);
+  const body = metadataWithoutCreation(brokers.client, version, names);
   let vanished = brokers.running.length > 0 ? places : [];
   for (const node of brokers.running) {
     const response = vanished.length > 0 && (await brokers.ask(node, 'Metadata', version, body));

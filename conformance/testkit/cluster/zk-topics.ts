@@ -27,7 +27,7 @@ export async function storeAssignment(
  * Creates a topic by its znode, and waits until Metadata shows a leader. Unlike in CreateTopics, partitions
  * may have different numbers of replicas. Brokers may be absent, but not those of all partitions.
  */
-export async function createAssigned(
+export async function createTopicByZnode(
   { client, zookeeper }: ZkClients,
   topic: string,
   replicas: readonly (readonly number[])[],
@@ -74,7 +74,7 @@ export const statePath = (topic: string, partition = 0): string =>
   `/brokers/topics/${topic}/partitions/${partition}/state`;
 
 /** Reads the state of a partition from ZooKeeper; `undefined` if it has none, or a malformed one. */
-export async function storedPartition(
+export async function readStateZnode(
   zookeeper: ZooKeeper,
   topic: string,
   partition = 0,
@@ -95,14 +95,14 @@ export async function storedPartition(
 type Condition = (state: StoredPartition) => boolean;
 
 /** Waits for a stored state, and returns the last one for the check that follows. */
-export const eventualStored = async (
+export const eventualStateZnode = async (
   { client, zookeeper }: ZkClients,
   topic: string,
   partition: number,
   isDone: Condition,
 ): Promise<StoredPartition | undefined> =>
   await client.eventually(
-    async () => await storedPartition(zookeeper, topic, partition),
+    async () => await readStateZnode(zookeeper, topic, partition),
     (state) => state !== undefined && isDone(state),
   );
 
@@ -110,11 +110,11 @@ export const eventualStored = async (
  * Waits for a stored state, by default for the first one, which STM-003 promises. A timeout ends the case as
  * `awaited` says.
  */
-export const untilStored = async (
+export const untilStateZnode = async (
   { client, zookeeper }: ZkClients,
   topic: string,
   partition: number,
   isDone: Condition = () => true,
   awaited = promised('STM-003', `the state znode of ${topic}-${partition}`),
 ): Promise<StoredPartition> =>
-  await client.waitFor(awaited, async () => await storedPartition(zookeeper, topic, partition), isDone);
+  await client.waitFor(awaited, async () => await readStateZnode(zookeeper, topic, partition), isDone);

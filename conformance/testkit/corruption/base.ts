@@ -11,7 +11,7 @@ import type { CaseContext } from '../../case.ts';
 import { createInSmallSegments } from '../files/partition-directory.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, type Content, contents, records } from '../records/batches.ts';
-import { base } from './image.ts';
+import { intactLog } from './image.ts';
 
 /** A written log and its records. */
 export class BaseLog {
@@ -35,12 +35,12 @@ export class BaseLog {
   /** Creates the topic with small segments, and writes the log that the corruptions damage. */
   static async write(context: Pick<CaseContext, 'client' | 'untestable'>, topic: string): Promise<BaseLog> {
     const { client, untestable } = context;
-    await createInSmallSegments(context, topic, base.segmentBytes, {
+    await createInSmallSegments(context, topic, intactLog.segmentBytes, {
       configs: { 'index.interval.bytes': '300', 'file.delete.delay.ms': '0' },
     });
     const log = new BaseLog(topic, [], await client.initProducerId(), await wallClock(client));
-    for (let number = 0; number < base.batches; number++) {
-      const { errorCode } = await client.produce(topic, 0, log.batch(number * base.recordsEach));
+    for (let number = 0; number < intactLog.batches; number++) {
+      const { errorCode } = await client.produce(topic, 0, log.batch(number * intactLog.recordsEach));
       if (errorCode !== NONE)
         untestable(`the log for this case could not be written: ${errorText(errorCode)}`);
     }
@@ -49,13 +49,13 @@ export class BaseLog {
 
   /** A batch without a producer id. */
   batchWithoutProducer(): Uint8Array {
-    return batch(records(base.recordsEach, this.#nowMs));
+    return batch(records(intactLog.recordsEach, this.#nowMs));
   }
 
   /** The producer's batch with this base sequence. */
   batch(sequence: number): Uint8Array {
     const at = this.#nowMs - 60_000n + BigInt(sequence * 100);
-    const content = records(base.recordsEach, at, `${sequence}-`.padEnd(base.valueBytes, 'x'));
+    const content = records(intactLog.recordsEach, at, `${sequence}-`.padEnd(intactLog.valueBytes, 'x'));
     return batch(content, { ...this.#producer, baseSequence: sequence });
   }
 }

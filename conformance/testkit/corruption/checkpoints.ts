@@ -7,14 +7,20 @@
  *         storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/CheckpointFileWithFailureHandler.java
  */
 import {
-  cleanerOffsets,
-  cleanShutdown,
-  highWatermarks,
-  leaderEpochs,
-  logStarts,
-  recoveryPoints,
+  cleanerOffsetFile,
+  cleanShutdownFile,
+  highWatermarkFile,
+  leaderEpochFile,
+  logStartFile,
+  recoveryPointFile,
 } from '../files/partition-directory.ts';
-import { afterBoth, base, baseEnd, type ExpectedState, type Image } from './image.ts';
+import {
+  afterKillAndCleanStop,
+  type ExpectedState,
+  type Image,
+  intactEndOffset,
+  intactLog,
+} from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 
 type Work = (files: PartitionFiles) => Promise<void>;
@@ -33,33 +39,33 @@ async function setOffset(files: PartitionFiles, file: string, offset: bigint): P
  * stop.
  */
 const lost = (id: string, title: string, damage: Work): Image[] =>
-  afterBoth({ id, title, requirement: 'CKP-003', damage, expected: {} });
+  afterKillAndCleanStop({ id, title, requirement: 'CKP-003', damage, expected: {} });
 
 export const lostCheckpoints: readonly Image[] = [
   ...lost('recovery-points-missing', 'The recovery points are gone', (files) =>
-    files.remove(`../${recoveryPoints}`),
+    files.remove(`../${recoveryPointFile}`),
   ),
-  ...lost('log-starts-missing', 'The log starts are gone', (files) => files.remove(`../${logStarts}`)),
-  ...lost('epochs-missing', 'The leader epochs are gone', (files) => files.remove(leaderEpochs)),
-  ...lost('epochs-empty', 'The leader epochs are an empty file', (files) => files.cut(leaderEpochs, 0)),
+  ...lost('log-starts-missing', 'The log starts are gone', (files) => files.remove(`../${logStartFile}`)),
+  ...lost('epochs-missing', 'The leader epochs are gone', (files) => files.remove(leaderEpochFile)),
+  ...lost('epochs-empty', 'The leader epochs are an empty file', (files) => files.cut(leaderEpochFile, 0)),
   ...lost('checkpoints-missing', 'Every checkpoint is gone', async (files) => {
-    for (const file of [recoveryPoints, highWatermarks, logStarts]) await files.remove(`../${file}`);
-    await files.remove(leaderEpochs);
+    for (const file of [recoveryPointFile, highWatermarkFile, logStartFile]) await files.remove(`../${file}`);
+    await files.remove(leaderEpochFile);
   }),
   ...lost('watermarks-missing', 'The high watermarks are gone', (files) =>
-    files.remove(`../${highWatermarks}`),
+    files.remove(`../${highWatermarkFile}`),
   ),
 ];
 
 export const lyingCheckpoints: readonly Image[] = [
   ...lost('epochs-ahead', 'The last leader epoch begins above the end of the log', (files) =>
-    files.writeText(leaderEpochs, '0\n2\n0 0\n1 1000\n'),
+    files.writeText(leaderEpochFile, '0\n2\n0 0\n1 1000\n'),
   ),
   ...lost('recovery-point-stale', 'The recovery point is zero', (files) =>
-    setOffset(files, recoveryPoints, 0n),
+    setOffset(files, recoveryPointFile, 0n),
   ),
   ...lost('recovery-point-ahead', 'The recovery point lies above the end of the log', (files) =>
-    setOffset(files, recoveryPoints, baseEnd + 1_000n),
+    setOffset(files, recoveryPointFile, intactEndOffset + 1_000n),
   ),
 ];
 
@@ -70,23 +76,23 @@ export const lyingRecoveryPoint: Image = {
   requirement: 'RCV-002',
   after: 'kill',
   damage: async (files) => {
-    const { log, batch } = files.place(base.batches - 1);
+    const { log, batch } = files.place(intactLog.batches - 1);
     await files.cut(log, batch.position + batch.bytes.length - 5);
-    await setOffset(files, recoveryPoints, baseEnd);
+    await setOffset(files, recoveryPointFile, intactEndOffset);
   },
-  expected: { keeps: base.batches - 1 },
+  expected: { keeps: intactLog.batches - 1 },
 };
 
 /** Defines a wrong high watermark in its checkpoint (CKP-005), after a kill and after a clean stop. */
 const clamped = (id: string, title: string, damage: Work): Image[] =>
-  afterBoth({ id, title, requirement: 'CKP-005', damage, expected: {} });
+  afterKillAndCleanStop({ id, title, requirement: 'CKP-005', damage, expected: {} });
 
 export const highWatermarkRows: readonly Image[] = [
   ...clamped('watermark-ahead', 'The high watermark lies above the end of the log', (files) =>
-    setOffset(files, highWatermarks, baseEnd + 1_000n),
+    setOffset(files, highWatermarkFile, intactEndOffset + 1_000n),
   ),
   ...clamped('watermark-stale', 'The high watermark is zero', (files) =>
-    setOffset(files, highWatermarks, 0n),
+    setOffset(files, highWatermarkFile, 0n),
   ),
 ];
 
@@ -98,11 +104,11 @@ const started = (
   at: (files: PartitionFiles) => bigint,
   expected: ExpectedState,
 ): Image[] =>
-  afterBoth({
+  afterKillAndCleanStop({
     id,
     title,
     requirement,
-    damage: (files) => setOffset(files, logStarts, at(files)),
+    damage: (files) => setOffset(files, logStartFile, at(files)),
     expected,
   });
 
@@ -135,29 +141,29 @@ export const unreadableCheckpoints: readonly Image[] = [
   unreadable(
     'recovery-points-version',
     'The recovery points have an unknown version',
-    `../${recoveryPoints}`,
+    `../${recoveryPointFile}`,
     '7\n0\n',
   ),
   unreadable(
     'watermarks-count',
     'The high watermarks are fewer than announced',
-    `../${highWatermarks}`,
+    `../${highWatermarkFile}`,
     '0\n4\nx 0 1\n',
   ),
-  unreadable('log-starts-version', 'The log starts have an unknown version', `../${logStarts}`, '7\n0\n'),
+  unreadable('log-starts-version', 'The log starts have an unknown version', `../${logStartFile}`, '7\n0\n'),
   unreadable(
     'cleaner-offsets-version',
     'The offsets of the cleaner have an unknown version',
-    `../${cleanerOffsets}`,
+    `../${cleanerOffsetFile}`,
     '7\n0\n',
   ),
   unreadable(
     'cleaner-offsets-count',
     'The offsets of the cleaner are fewer than announced',
-    `../${cleanerOffsets}`,
+    `../${cleanerOffsetFile}`,
     '0\n4\nx 0 1\n',
   ),
-  unreadable('epochs-count', 'The leader epochs are fewer than announced', leaderEpochs, '0\n5\n0 0\n'),
+  unreadable('epochs-count', 'The leader epochs are fewer than announced', leaderEpochFile, '0\n5\n0 0\n'),
 ];
 
 /** Defines a wrong offset in the checkpoint of the cleaner, which must lose no record (CMP-020). */
@@ -172,10 +178,10 @@ const cleaned = (id: string, title: string, damage: Work): Image => ({
 
 export const lyingCleanerOffsets: readonly Image[] = [
   cleaned('cleaner-offset-ahead', 'The offset of the cleaner lies above the end of the log', (files) =>
-    setOffset(files, cleanerOffsets, baseEnd + 1_000n),
+    setOffset(files, cleanerOffsetFile, intactEndOffset + 1_000n),
   ),
   cleaned('cleaner-offset-negative', 'The offset of the cleaner is negative', (files) =>
-    setOffset(files, cleanerOffsets, -9n),
+    setOffset(files, cleanerOffsetFile, -9n),
   ),
 ];
 
@@ -187,7 +193,7 @@ export const markers: readonly Image[] = [
     requirement: 'RCV-007',
     after: 'stop',
     alone: true,
-    damage: (files) => files.writeText(`../${cleanShutdown}`, 'not json'),
+    damage: (files) => files.writeText(`../${cleanShutdownFile}`, 'not json'),
     expected: {},
   },
   {
@@ -196,7 +202,7 @@ export const markers: readonly Image[] = [
     requirement: 'RCV-007',
     after: 'stop',
     alone: true,
-    damage: (files) => files.remove(`../${cleanShutdown}`),
+    damage: (files) => files.remove(`../${cleanShutdownFile}`),
     expected: {},
   },
 ];

@@ -6,7 +6,7 @@
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load,
  *         storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#loadFromSnapshot
  */
-import { afterBoth, baseEnd, type ExpectedState, type Image } from './image.ts';
+import { afterKillAndCleanStop, type ExpectedState, type Image, intactEndOffset } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { noise } from './tails.ts';
 
@@ -14,7 +14,7 @@ type Work = (files: PartitionFiles) => Promise<void>;
 
 /** Defines a stray file that must not disturb the log (RCV-005), after a kill and after a clean stop. */
 const stray = (id: string, title: string, damage: Work, expected: ExpectedState = {}): Image[] =>
-  afterBoth({ id, title, requirement: 'RCV-005', damage, expected });
+  afterKillAndCleanStop({ id, title, requirement: 'RCV-005', damage, expected });
 
 export const strays: readonly Image[] = [
   ...stray(
@@ -69,7 +69,7 @@ export const renamedSegments: readonly Image[] = [
     'renamed-beyond',
     'The last segment is named by an offset it does not reach',
     -1,
-    () => baseEnd + 100n,
+    () => intactEndOffset + 100n,
   ),
   renamed(
     'renamed-lower',
@@ -84,7 +84,7 @@ const emptyLog: ExpectedState = { keeps: 0, producers: 'forgotten' };
 
 /** A partition directory without data is an empty log. */
 export const emptied: readonly Image[] = [
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'empty-directory',
     title: 'The directory is empty',
     requirement: 'RCV-013',
@@ -93,7 +93,7 @@ export const emptied: readonly Image[] = [
     },
     expected: emptyLog,
   }),
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'empty-only-metadata',
     title: 'Only the topic id is left in the directory',
     requirement: 'RCV-013',
@@ -189,21 +189,21 @@ const strayReplica: ExpectedState = { keeps: 0, producers: 'forgotten', beside: 
 
 /** A directory that does not belong to a known partition is not served, and gets the suffix `-stray`. */
 export const strayReplicas: readonly Image[] = [
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'topic-id-missing',
     title: 'partition.metadata is gone',
     requirement: 'RCV-022',
     damage: (files) => files.remove('partition.metadata'),
     expected: strayReplica,
   }),
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'topic-id-other',
     title: 'partition.metadata names another topic',
     requirement: 'RCV-022',
     damage: (files) => files.writeText('partition.metadata', 'version: 0\ntopic_id: AAAAAAAAQAGAAAAAAAB3Aw'),
     expected: strayReplica,
   }),
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'copied-partition',
     title: 'The directory was copied to a partition that the topic does not have',
     requirement: 'RCV-022',

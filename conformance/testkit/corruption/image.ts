@@ -12,10 +12,10 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { PartitionFiles } from './partition-files.ts';
 
 /** The size of the log before the damage. */
-export const base = { batches: 12, recordsEach: 2, valueBytes: 150, segmentBytes: 2_048 } as const;
+export const intactLog = { batches: 12, recordsEach: 2, valueBytes: 150, segmentBytes: 2_048 } as const;
 
 /** The log end offset before the damage. */
-export const baseEnd = BigInt(base.batches * base.recordsEach);
+export const intactEndOffset = BigInt(intactLog.batches * intactLog.recordsEach);
 
 /** The required state after the next start. Without any field, all records are served. */
 export interface ExpectedState {
@@ -77,7 +77,7 @@ export interface Image {
 }
 
 /** Defines a corruption twice: after a kill, and with the suffix `-marked` after a clean stop. */
-export function afterBoth(image: Omit<Image, 'after'>): Image[] {
+export function afterKillAndCleanStop(image: Omit<Image, 'after'>): Image[] {
   return (['kill', 'stop'] as const).map((after) => ({
     ...image,
     id: after === 'stop' ? `${image.id}-marked` : image.id,

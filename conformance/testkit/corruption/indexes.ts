@@ -5,7 +5,7 @@
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#loadSegmentFiles;
  *         KAFKA-7283
  */
-import { afterBoth, type Image } from './image.ts';
+import { afterKillAndCleanStop, type Image } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { noise } from './tails.ts';
 
@@ -22,7 +22,7 @@ const every = (suffixes: readonly string[]): Work => {
 
 /** Defines lost indexes (IDX-004), after a kill and after a clean stop. */
 const lost = (id: string, title: string, damage: Work): Image[] =>
-  afterBoth({ id, title, requirement: 'IDX-004', damage, expected: {} });
+  afterKillAndCleanStop({ id, title, requirement: 'IDX-004', damage, expected: {} });
 
 /**
  * Expects nothing of lookups by timestamp after a clean stop. Apache Kafka then replaces a lost time index by

@@ -12,7 +12,7 @@
 import { untestable } from '../../driver/endings.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { type Segment, segmentsOf } from '../files/partition-directory.ts';
+import { readSegments, type Segment } from '../files/partition-directory.ts';
 
 /** Bytes that were changed, removed or added. */
 export interface Damage {
@@ -48,7 +48,7 @@ export class PartitionFiles {
 
   /** Reads the segments of the partition. */
   static async open(disk: NodeDisk, topic: string): Promise<PartitionFiles> {
-    return new PartitionFiles(disk, topic, await segmentsOf(disk, topic, 0));
+    return new PartitionFiles(disk, topic, await readSegments(disk, topic, 0));
   }
 
   /** The segment with this index; a negative index counts from the end. */

@@ -11,7 +11,7 @@
 import { untestable } from '../../driver/endings.ts';
 import { readBatches } from '../../wire/batch.ts';
 import type { ParsedBatch } from '../../wire/parsed.ts';
-import { afterBoth, type ExpectedState, type Image } from './image.ts';
+import { afterKillAndCleanStop, type ExpectedState, type Image } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { noise } from './tails.ts';
 
@@ -143,7 +143,7 @@ async function nextBatch(files: PartitionFiles): Promise<{ file: string; bytes: 
 
 /** Defines a spoiled batch at the end of the metadata log (RCV-028), after a kill and after a clean stop. */
 const appended = (id: string, title: string, spoil: (batch: Uint8Array) => Uint8Array): Image[] =>
-  afterBoth({
+  afterKillAndCleanStop({
     id,
     title,
     requirement: 'RCV-028',
@@ -167,7 +167,7 @@ export const metadataTails: readonly Image[] = [
     batch[lastByteOfRecordsCount]! ^= 0x40; // A broker that does not compare the checksum misses 64 records.
     return batch;
   }),
-  ...afterBoth({
+  ...afterKillAndCleanStop({
     id: 'metadata-indexes-missing',
     title: 'The indexes and the leader epochs of the metadata log are gone',
     requirement: 'RCV-028',

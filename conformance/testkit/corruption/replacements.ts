@@ -8,7 +8,7 @@
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#replaceSegments
  */
 import { joinBytes } from '../../wire/bytes.ts';
-import { afterBoth, type ExpectedState, type Image } from './image.ts';
+import { afterKillAndCleanStop, type ExpectedState, type Image } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 
 type Work = (files: PartitionFiles) => Promise<void>;
@@ -69,7 +69,7 @@ async function removeOld(files: PartitionFiles, at: number): Promise<void> {
  * clean stop.
  */
 const step = (id: string, title: string, expected: ExpectedState, damage: Work): Image[] =>
-  afterBoth({ id, title, requirement: 'RCV-004', damage, expected });
+  afterKillAndCleanStop({ id, title, requirement: 'RCV-004', damage, expected });
 
 export const replacements: readonly Image[] = [
   ...step('replace-writing', 'Crash while the new segment was written', untouched, async (files) => {

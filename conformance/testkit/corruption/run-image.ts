@@ -13,19 +13,19 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
 import { independently } from '../cluster/independent-steps.ts';
-import { byName, topicNamed } from '../cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../cluster/metadata.ts';
 import {
   checkpointBytes,
-  filesOf,
-  recoveryPoints,
-  segmentsOf,
-  textOf,
+  partitionFiles,
+  readSegments,
+  readText,
+  recoveryPointFile,
 } from '../files/partition-directory.ts';
 import { expectAppended, expectRefused } from '../records/appends.ts';
 import { type Content, contents } from '../records/batches.ts';
 import { offsetSpec, untilServed } from '../records/list-offsets.ts';
 import { BaseLog } from './base.ts';
-import { base, type Image } from './image.ts';
+import { type Image, intactLog } from './image.ts';
 import { PartitionFiles } from './partition-files.ts';
 
 /**
@@ -114,8 +114,8 @@ async function damaged(
  * checkpoint.
  */
 async function forgetRecoveryPoints(disk: NodeDisk): Promise<void> {
-  if ((await textOf(disk, recoveryPoints)) !== undefined)
-    await disk.write(recoveryPoints, checkpointBytes([]));
+  if ((await readText(disk, recoveryPointFile)) !== undefined)
+    await disk.write(recoveryPointFile, checkpointBytes([]));
 }
 
 /**
@@ -177,8 +177,8 @@ async function endsBeforeServing(
 /** The records that must be served, in the order of their offsets. */
 function survivors({ expected }: Image, contents: readonly Content[]): Content[] {
   return contents.filter((_, at) => {
-    const batch = Math.floor(at / base.recordsEach);
-    const { from = 0, keeps = base.batches, without = [] } = expected;
+    const batch = Math.floor(at / intactLog.recordsEach);
+    const { from = 0, keeps = intactLog.batches, without = [] } = expected;
     return batch >= from && batch < keeps && !without.includes(batch);
   });
 }
@@ -195,8 +195,8 @@ async function expectState(context: CaseContext, { image, log }: DamagedLog): Pr
   await untilServed(client, topic);
   if (expected.anyPart) return await expectNoWrongRecord(context, image, log);
   const kept = survivors(image, log.contents);
-  const start = expected.earliest ?? BigInt((expected.from ?? 0) * base.recordsEach);
-  const end = expected.end ?? BigInt((expected.keeps ?? base.batches) * base.recordsEach);
+  const start = expected.earliest ?? BigInt((expected.from ?? 0) * intactLog.recordsEach);
+  const end = expected.end ?? BigInt((expected.keeps ?? intactLog.batches) * intactLog.recordsEach);
   const timed = expected.times === 'unknown' ? [] : kept.filter(({ offset }) => offset >= start);
   const expectOffset = async (timestamp: bigint, what: string, wanted: bigint): Promise<void> => {
     const { offset } = await client.listOffset(topic, 0, timestamp);
@@ -224,7 +224,7 @@ async function expectForgotten(context: CaseContext, image: Image, log: BaseLog)
   const { client, expect, evidence } = context;
   const { requirement: id } = image;
   const version = client.version('Metadata', 4);
-  const answer = await client.call('Metadata', version, byName(version, [log.topic]));
+  const answer = await client.call('Metadata', version, metadataRequest(version, [log.topic]));
   expect(id, topicNamed(answer, log.topic)?.errorCode, `[${image.id}] error code of the topic`).isError(
     'UNKNOWN_TOPIC_OR_PARTITION',
   );
@@ -244,15 +244,15 @@ async function expectIdentity({ client, cluster, expect }: CaseContext, image: I
   const { id, requirement, expected } = image;
   if (expected.clusterId !== undefined) {
     const version = client.version('Metadata', 4);
-    const { clusterId } = await client.call('Metadata', version, byName(version, []));
+    const { clusterId } = await client.call('Metadata', version, metadataRequest(version, []));
     expect(requirement, clusterId, `[${id}] the id of the cluster`).equals(expected.clusterId);
   }
   if (expected.epochs === undefined) return;
   const disk = cluster.disk(cluster.nodes[0]!);
-  const segments = await segmentsOf(disk, '__cluster_metadata');
+  const segments = await readSegments(disk, '__cluster_metadata');
   const epochs = segments.flatMap(({ stream }) => stream.batches.map((batch) => batch.partitionLeaderEpoch));
   expect(requirement, epochs, `[${id}] epochs of the metadata log`).equals([...epochs].sort((a, b) => a - b));
-  const state = JSON.parse((await textOf(disk, '__cluster_metadata-0/quorum-state')) ?? '{}');
+  const state = JSON.parse((await readText(disk, '__cluster_metadata-0/quorum-state')) ?? '{}');
   expect(requirement, state.leaderEpoch, `[${id}] epoch of the leader`).equals(epochs.at(-1));
 }
 
@@ -271,13 +271,13 @@ async function expectRecords(
     0,
     (await client.listOffset(topic, 0, offsetSpec.earliest)).offset,
   );
-  const damagedOffsets = (expected.corrupt ?? []).map((number) => BigInt(number * base.recordsEach));
+  const damagedOffsets = (expected.corrupt ?? []).map((number) => BigInt(number * intactLog.recordsEach));
   const bad = batches.filter((batch) => !batch.crcValid).map((batch) => batch.baseOffset);
   expect(requirement, bad, `[${id}] offsets of batches with a wrong checksum`).equals(damagedOffsets);
   const sound = contents(batches.filter((batch) => batch.crcValid));
   const wanted = kept.filter(
     ({ offset }) =>
-      !damagedOffsets.some((first) => offset >= first && offset < first + BigInt(base.recordsEach)),
+      !damagedOffsets.some((first) => offset >= first && offset < first + BigInt(intactLog.recordsEach)),
   );
   expect(requirement, sound, `[${id}] records`).equals(wanted);
 }
@@ -331,7 +331,7 @@ async function expectSoundFiles(
   topic: string,
 ): Promise<void> {
   const disk = cluster.disk(cluster.nodes[0]!);
-  for (const { stem, stream } of await segmentsOf(disk, topic)) {
+  for (const { stem, stream } of await readSegments(disk, topic)) {
     const rest = [stream.error, stream.restIgnoredBytes];
     expect(image.requirement, rest, `[${image.id}] invalid bytes in ${stem}.log`).equals([undefined, 0]);
   }
@@ -340,7 +340,7 @@ async function expectSoundFiles(
   if (gone === undefined) return;
   // The files of a replaced segment are deleted a moment after the start.
   const left = await client.eventually(
-    async () => (await filesOf(disk, topic)).filter((name) => gone.test(name)),
+    async () => (await partitionFiles(disk, topic)).filter((name) => gone.test(name)),
     ({ length }) => length === 0,
   );
   expect(image.requirement, left, `[${image.id}] files that should be gone`).equals([]);

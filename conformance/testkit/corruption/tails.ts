@@ -6,10 +6,10 @@
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#recover
  */
 import { headerBytes } from '../../wire/batch.ts';
-import { base, type Image } from './image.ts';
+import { type Image, intactLog } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
 
-const last = base.batches - 1;
+const last = intactLog.batches - 1;
 
 /** By image id: the title, and how many bytes of the last batch remain, given its size. */
 const cuts: Readonly<Record<string, readonly [string, (sizeBytes: number) => number]>> = {
@@ -84,7 +84,7 @@ export const garbageTails: readonly Image[] = [
   garbageTail('garbage-batch', 'A batch with a wrong checksum follows the last batch', (files) => {
     const bytes = files.place(last).batch.bytes.slice();
     const view = new DataView(bytes.buffer);
-    view.setBigInt64(0, view.getBigInt64(0) + BigInt(base.recordsEach));
+    view.setBigInt64(0, view.getBigInt64(0) + BigInt(intactLog.recordsEach));
     bytes[bytes.length - 1]! ^= 0xff;
     return bytes;
   }),

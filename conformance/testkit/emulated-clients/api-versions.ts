@@ -14,8 +14,8 @@ import type { Tree } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { utf8Bytes, Writer } from '../../wire/writer.ts';
 import { versionsOfClient } from './clients.ts';
-import { Broken, type Emulator, patienceMs, unserved } from './emulator.ts';
-import { metadata } from './topics.ts';
+import { Broken, type Emulator, patienceMs, unservedError } from './emulator.ts';
+import { requestMetadata } from './topics.ts';
 
 const api = 'ApiVersions';
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
@@ -46,7 +46,7 @@ function requestOf(version: number, clusterId: string | null = null, nodeId = -1
  */
 export async function connectAgain(emulator: Emulator): Promise<void> {
   if (!versionsOf(versionsOfClient(emulator.facts, api)).includes(newestKnown + 1)) return;
-  const { clusterId, brokers } = await metadata(emulator, 'brokers');
+  const { clusterId, brokers } = await requestMetadata(emulator, 'brokers');
   const nodeId = Number(asList(brokers)[0]?.nodeId);
   if (typeof clusterId !== 'string') return;
   const connection = await emulator.client.connect(nodeId).catch(() => undefined);
@@ -90,7 +90,7 @@ export async function connect(emulator: Emulator): Promise<Tree> {
     version >= 3 &&
     unlessUnreadable(() => skipTagsWrongly(reply.frame)) === undefined
   )
-    throw unserved('unknown-tags', `the client cannot skip the tagged fields of ${api}`);
+    throw unservedError('unknown-tags', `the client cannot skip the tagged fields of ${api}`);
   return response;
 }
 

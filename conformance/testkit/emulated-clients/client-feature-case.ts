@@ -33,7 +33,7 @@ export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
       // The runner deletes the topics whose names it has given, also if the application breaks.
       if (feature === 'admin') context.topicName('new');
       const emulator = new Emulator(facts, context.client);
-      await reporting(context, requirement, () =>
+      await expectUnbroken(context, requirement, () =>
         runFeature(emulator, feature, context.topicName()).catch((error: unknown) => {
           if (emulator.hasPassedBasicUse) context.evidence(afterBasicUse);
           throw error;
@@ -47,7 +47,7 @@ export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
  * Checks that the work ends without `Broken`, which says that the emulated client cannot go on. That violates
  * the requirement `own`, unless it names another enforced MUST.
  */
-export async function reporting(
+export async function expectUnbroken(
   { expect, enforces, evidence }: CaseContext,
   own: RequirementId,
   work: () => Promise<unknown>,

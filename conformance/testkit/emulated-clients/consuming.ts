@@ -6,7 +6,7 @@ import { Consumer } from './consumer.ts';
 import { Broken, type Emulator } from './emulator.ts';
 import { joinGroup, Member } from './member.ts';
 import { preparedValues as values } from './preparation.ts';
-import { store } from './records.ts';
+import { storeLetters } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
 
 /** Reads until the consumer has these values, and asks once more at the end of the log. */
@@ -47,7 +47,7 @@ export async function consume(emulator: Emulator, name: string): Promise<void> {
         consequence: 'offset',
       },
     );
-  await store(emulator.client, name, 'd');
+  await storeLetters(emulator.client, name, 'd');
   await readUpTo(consumer, `${values}d`);
   consumer.requireKeysAndHeaders();
 }

@@ -45,7 +45,7 @@ export class Broken extends Error {
 }
 
 /** The client gets no response that it can use. */
-export const unserved = (diagnosis: Cause<'unexpected'>, cause: string): Broken =>
+export const unservedError = (diagnosis: Cause<'unexpected'>, cause: string): Broken =>
   new Broken(cause, undefined, { diagnosis });
 
 const longestRetryMs = 500;
@@ -55,12 +55,12 @@ const longestRetryMs = 500;
  */
 export const patienceMs = 20_000;
 
-export const refused = (request: string, errorCode: number): Broken =>
+export const refusedError = (request: string, errorCode: number): Broken =>
   new Broken(`${request} is answered with ${errorName(errorCode) ?? `error ${errorCode}`}`, undefined, {
     errorCode,
   });
 
-export const isRefusal = (error: unknown): error is Broken =>
+export const isRefusedError = (error: unknown): error is Broken =>
   error instanceof Broken && error.facts.errorCode !== undefined;
 
 /** Lists the error codes at any depth of a response. */
@@ -174,7 +174,7 @@ export class Emulator {
       const response = reads(await this.send(api, version, body));
       const code = errorsIn(response).find((each) => !handles.includes(errorName(each) ?? ''));
       if (code === undefined) return response;
-      const refusal = refused(`${api} v${version}`, code);
+      const refusal = refusedError(`${api} v${version}`, code);
       if (errorRow(code)?.retriable) return refusal;
       throw refusal;
     });
@@ -201,9 +201,9 @@ export class Emulator {
 
   #responseIn(reply: Reply, api: string, version: number): Tree {
     const name = `${api} v${version}`;
-    if (reply.kind === 'timeout') throw unserved('no-answer', `${name} is not answered`);
+    if (reply.kind === 'timeout') throw unservedError('no-answer', `${name} is not answered`);
     if (reply.kind === 'closed')
-      throw unserved('closed', `the connection was closed instead of answering ${name}`);
+      throw unservedError('closed', `the connection was closed instead of answering ${name}`);
     if (api === 'ApiVersions') return reply.body;
     if (reply.trailingBytes > 0 && this.failsOn('trailing bytes'))
       throw new Broken(`the response to ${name} has bytes after its last field`, 'WIRE-019.1');
@@ -225,7 +225,7 @@ export class Emulator {
   }
 
   #lacking(missing: readonly (readonly [api: string, versions: string])[]): Broken {
-    const lacks = missing.map(([api, versions]) => lackOf(api, versions, this.advertised(api)));
+    const lacks = missing.map(([api, versions]) => describeMissingApi(api, versions, this.advertised(api)));
     const isTooNew = missing.some(
       ([api, versions]) => versionsOf(versions)[0]! < (this.advertised(api)?.min ?? 0),
     );
@@ -235,7 +235,7 @@ export class Emulator {
 }
 
 /** Names the API, and if the broker offers other versions of it, the closest of these versions. */
-export function lackOf(api: string, versions: string, offered: VersionRange | undefined): string {
+export function describeMissingApi(api: string, versions: string, offered: VersionRange | undefined): string {
   if (offered === undefined) return api;
   const wanted = versionsOf(versions);
   return `${api} v${wanted.findLast((version) => version < offered.min) ?? wanted[0]}`;

@@ -11,11 +11,11 @@ import { connect, connectAgain } from './api-versions.ts';
 import { type ClientFeature, featureCases } from './client-features.ts';
 import { type ClientApi, highestCommon, type KnownClient, versionsOfClient } from './clients.ts';
 import { consume, consumeInGroup } from './consuming.ts';
-import { Broken, type Emulator, isRefusal, lackOf } from './emulator.ts';
+import { Broken, describeMissingApi, type Emulator, isRefusedError } from './emulator.ts';
 import { prepareTopic } from './preparation.ts';
 import { produce, produceCompressed, produceIdempotently } from './producing.ts';
 import { failsOn } from './strictness.ts';
-import { metadata } from './topics.ts';
+import { requestMetadata } from './topics.ts';
 import { transact } from './transactions.ts';
 
 type Advertised = (api: string) => VersionRange | undefined;
@@ -140,13 +140,13 @@ export function missingFor(client: KnownClient, feature: ClientFeature, advertis
   const ofRequests = (Object.entries(lowest) as [ClientApi, number][]).flatMap(([api, least]) => {
     const versions = versionsOfClient(client, api);
     const sent = highestCommon(versions, advertised(api));
-    if (sent === undefined) return lackOf(api, versions, advertised(api));
+    if (sent === undefined) return describeMissingApi(api, versions, advertised(api));
     return sent < least ? `${api} v${least}` : [];
   });
   const ofDetection = (detected?.(advertised) ?? [])
     .flatMap((name) => Object.entries(client.detects?.[name] ?? {}))
     .filter(([api, versions]) => highestCommon(versions, advertised(api)) === undefined)
-    .map(([api, versions]) => lackOf(api, versions, advertised(api)));
+    .map(([api, versions]) => describeMissingApi(api, versions, advertised(api)));
   return [...new Set([...ofRequests, ...ofDetection])];
 }
 
@@ -173,7 +173,7 @@ async function runUntilBroken(emulator: Emulator, feature: ClientFeature, topic:
     await prepareTopic(emulator.client, feature, topic);
     await features[feature].run(emulator, topic, apiVersions);
   } catch (error) {
-    const wasServed = error instanceof Broken && !error.facts.diagnosis && !isRefusal(error);
+    const wasServed = error instanceof Broken && !error.facts.diagnosis && !isRefusedError(error);
     throw (wasServed ? undefined : emulator.unadvertised(apis)) ?? error;
   }
 }
@@ -185,6 +185,6 @@ function asFailedConnection(error: unknown): never {
 }
 
 async function listTopics(emulator: Emulator): Promise<void> {
-  await metadata(emulator, 'brokers');
-  await metadata(emulator, 'list');
+  await requestMetadata(emulator, 'brokers');
+  await requestMetadata(emulator, 'list');
 }

@@ -12,8 +12,8 @@ import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import type { Consumer } from './consumer.ts';
-import { Broken, type Emulator, refused } from './emulator.ts';
-import { findTopic, metadata, requireEntry, type Topic, versionLimit } from './topics.ts';
+import { Broken, type Emulator, refusedError } from './emulator.ts';
+import { findTopic, requestMetadata, requireEntry, type Topic, versionLimit } from './topics.ts';
 
 const protocolType = 'consumer';
 const newestMessage = 3;
@@ -47,7 +47,7 @@ export async function findCoordinator(emulator: Emulator, keyType: 0 | 1, key: s
   if (undetected) throw undetected;
   if (keyType === 1 && emulator.failsOn('transactions without FindCoordinator v1'))
     emulator.requireVersion('FindCoordinator', 1);
-  const brokers = asList((await metadata(emulator, 'brokers')).brokers);
+  const brokers = asList((await requestMetadata(emulator, 'brokers')).brokers);
   const field = ['host', 'port'].find((name) =>
     brokers.some((each) => each[name] === '' || Number(each[name]) <= 0),
   );
@@ -334,7 +334,7 @@ export class Member {
     // A coordinator may delete the empty group between the two requests. Clients then request a new member
     // id.
     if (errorCode === errorCodes.UNKNOWN_MEMBER_ID) this.identity = { ...this.identity, memberId: '' };
-    if (errorCode !== errorCodes.NONE) return refused(`JoinGroup v${version}`, errorCode);
+    if (errorCode !== errorCodes.NONE) return refusedError(`JoinGroup v${version}`, errorCode);
     this.identity = { ...this.identity, memberId, generationId };
     this.joined = response;
     this.#requireProtocol('JoinGroup', response, String(response.protocolName));

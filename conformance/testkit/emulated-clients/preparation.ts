@@ -5,7 +5,7 @@ import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded, hasCause } from '../../driver/endings.ts';
 import { contents } from '../records/batches.ts';
 import type { ClientFeature } from './client-features.ts';
-import { store } from './records.ts';
+import { storeLetters } from './records.ts';
 
 /** Each letter is the value of a record. */
 const batches = ['ab', 'c'];
@@ -46,10 +46,10 @@ async function createWithRecords(client: Client, feature: ClientFeature, topic: 
   const [partitions, records = []] = topics[feature] ?? [];
   if (partitions) await createTopic(client, topic, partitions);
   for (const batch of records)
-    await store(client, topic, batch).catch(async (error: unknown) => {
+    await storeLetters(client, topic, batch).catch(async (error: unknown) => {
       if (!hasCause(error, 'refused') || batch.length === 1) throw error;
       // Consumers may work on a broker that takes only single records.
-      for (const value of batch) await store(client, topic, value);
+      for (const value of batch) await storeLetters(client, topic, value);
     });
   if (feature !== 'admin' || !client.versions('OffsetCommit')) return;
   await client.call('OffsetCommit', client.version('OffsetCommit', 8), {

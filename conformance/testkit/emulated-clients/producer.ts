@@ -8,8 +8,8 @@
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Broken, type Emulator, isRefusal } from './emulator.ts';
-import { encoded, type ProducerFields, wallMs } from './records.ts';
+import { Broken, type Emulator, isRefusedError } from './emulator.ts';
+import { encodeAsClient, type ProducerFields, wallMs } from './records.ts';
 import { ignoringNames } from './strictness.ts';
 import { findController, requireEntry, type Topic, versionLimit } from './topics.ts';
 
@@ -125,7 +125,7 @@ export class Producer {
       this.written[partition] = [...log, ...values];
       return {
         index: partition,
-        records: encode?.(timestamp, producer) ?? encoded(this.#emulator, values, timestamp, producer),
+        records: encode?.(timestamp, producer) ?? encodeAsClient(this.#emulator, values, timestamp, producer),
       };
     });
     const { name, topicId } = this.#topic;
@@ -139,7 +139,7 @@ export class Producer {
 }
 
 function asRetry(error: unknown): never {
-  if (!isRefusal(error)) throw error;
+  if (!isRefusedError(error)) throw error;
   throw new Broken(`${error.message} for the retry of a batch that it has stored`, 'IDM-001', {
     consequence: 'error',
   });

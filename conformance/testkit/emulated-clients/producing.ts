@@ -12,8 +12,8 @@ import { Broken, type Emulator } from './emulator.ts';
 import { frameOf } from './forms.ts';
 import { storedValues } from './preparation.ts';
 import { type Entry, initProducer, Producer } from './producer.ts';
-import { decoded, recordings } from './recorded.ts';
-import { renewed } from './records.ts';
+import { decodeRecording, recordings } from './recorded.ts';
+import { rebuildBatch } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
 
 /**
@@ -156,7 +156,7 @@ export async function produceIdempotently(emulator: Emulator, name: string): Pro
 function compressedBatches({ facts }: Emulator): ParsedBatch[] {
   const batches = recordings
     .filter(({ client, feature }) => client === facts.key && feature === 'compression')
-    .flatMap((recording) => asList(decoded(recording).body.topicData))
+    .flatMap((recording) => asList(decodeRecording(recording).body.topicData))
     .flatMap(({ partitionData }) => asList(partitionData))
     .flatMap(({ records }) => parseBatches(records as Uint8Array))
     .filter(({ codec, producerId }) => codec !== 'none' && producerId >= 0n === !!facts.producerId);
@@ -179,7 +179,7 @@ export async function produceCompressed(emulator: Emulator, name: string): Promi
     const without =
       isIdempotent || batch.producerId < 0n ? {} : { producerId: -1n, producerEpoch: -1, baseSequence: -1 };
     const encode: Entry['encode'] = (timestamp, fields) =>
-      renewed(batch, timestamp, { ...without, ...fields });
+      rebuildBatch(batch, timestamp, { ...without, ...fields });
     await send(producer, [{ partition: 0, values, encode }], wrong).catch((error: unknown) => {
       if (!(error instanceof Broken) || error.facts.lacks) throw error;
       throw new Broken(`${error.message} for a batch in ${frameOf(batch)}`, error.requirement, error.facts);

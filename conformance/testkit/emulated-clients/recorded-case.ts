@@ -6,14 +6,14 @@ import { type CaseDefinition, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { connect } from './api-versions.ts';
-import { reporting } from './client-feature-case.ts';
+import { expectUnbroken } from './client-feature-case.ts';
 import { type ClientFeature, featureCases } from './client-features.ts';
 import { type ClientApi, knownClients } from './clients.ts';
 import { Broken, Emulator } from './emulator.ts';
 import { features } from './features.ts';
 import { formsOf, withNewForms } from './forms.ts';
 import { createTopic } from './preparation.ts';
-import { decoded, type RecordedRequest, type Recording, recordings } from './recorded.ts';
+import { decodeRecording, type RecordedRequest, type Recording, recordings } from './recorded.ts';
 import { needsTransactionsV2, partitionsIn, Replay } from './replay.ts';
 import { findTopic, type Topic } from './topics.ts';
 import { hasTransactionsV2 } from './transactions.ts';
@@ -54,13 +54,13 @@ export function recordedCase(feature: ClientFeature): CaseDefinition {
 
     async run(context) {
       const { client, axis, topicName } = context;
-      const requests = withNewForms(own.filter((each) => nameOf(each) === axis.request).map(decoded));
+      const requests = withNewForms(own.filter((each) => nameOf(each) === axis.request).map(decodeRecording));
       const { api, version } = requests[0]!;
       const { min = 0, max = -1 } = client.versions(api) ?? {};
       if (version < min || version > max) throw inapplicable(`the subject does not offer ${axis.request}`);
       for (const needed of apisOf(feature)) client.version(needed);
       const emulator = new Emulator(knownClients[0]!, client);
-      await reporting(context, requirement, async () => {
+      await expectUnbroken(context, requirement, async () => {
         if (needsTransactionsV2(requests[0]!) && !hasTransactionsV2(await connect(emulator)))
           throw inapplicable('the subject does not have transaction.version 2');
         await createTopic(client, topicName(), 3);

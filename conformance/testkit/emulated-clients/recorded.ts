@@ -25,7 +25,7 @@ export type RecordedRequest = Recording & DecodedRequest;
 
 export const recordings = fixture.requests as readonly Recording[];
 
-export function decoded(recording: Recording): RecordedRequest {
+export function decodeRecording(recording: Recording): RecordedRequest {
   const bytes = Buffer.from(recording.frame, 'base64');
   return { ...recording, body: decodeRequest(recording.isGzipped ? gunzipSync(bytes) : bytes).body };
 }

@@ -30,12 +30,17 @@ const recordsOf = (values: Iterable<string>, timestamp: bigint): RecordSpec[] =>
   [...values].map((value) => ({ key, value, headers, timestamp }));
 
 /** Stores one batch with ktck's own client. Each letter is the value of a record. */
-export async function store(client: Client, topic: string, values: string, partition = 0): Promise<void> {
+export async function storeLetters(
+  client: Client,
+  topic: string,
+  values: string,
+  partition = 0,
+): Promise<void> {
   await client.store(topic, partition, buildBatch({ records: recordsOf(values, await wallMs(client)) }));
 }
 
 /** The records as this client encodes them with its default codec. */
-export function encoded(
+export function encodeAsClient(
   emulator: Emulator,
   values: readonly string[],
   timestamp: bigint,
@@ -55,7 +60,7 @@ export function encoded(
  * Rebuilds a recorded batch with a new timestamp and producer. Its records keep their bytes, also if they are
  * compressed.
  */
-export function renewed(batch: ParsedBatch, timestamp: bigint, producer: ProducerFields): Uint8Array {
+export function rebuildBatch(batch: ParsedBatch, timestamp: bigint, producer: ProducerFields): Uint8Array {
   const { attributes, partitionLeaderEpoch, lastOffsetDelta, recordsCount, baseTimestamp, maxTimestamp } =
     batch;
   const { producerId, producerEpoch, baseSequence } = batch;

@@ -18,7 +18,7 @@ import { Member } from './member.ts';
 import { createTopic } from './preparation.ts';
 import { type Identity, initProducer } from './producer.ts';
 import type { RecordedRequest } from './recorded.ts';
-import { renewed, store, wallMs } from './records.ts';
+import { rebuildBatch, storeLetters, wallMs } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
 import { lastOfV1, TransactionalProducer } from './transactions.ts';
 
@@ -249,7 +249,7 @@ async function produce(replay: Replay): Promise<void> {
   const timestamp = await wallMs(client);
   const partitionData = entries.map(({ index, batch }) => ({
     index,
-    records: renewed(batch, timestamp, identity ?? {}),
+    records: rebuildBatch(batch, timestamp, identity ?? {}),
   }));
   const live = { ...body, topicData: [{ ...asList(body.topicData)[0], partitionData }] };
   replay.isSent = true;
@@ -268,7 +268,7 @@ async function produce(replay: Replay): Promise<void> {
 
 async function fetch(replay: Replay): Promise<void> {
   const { name: topic, topicId, partitions } = replay.topic;
-  for (const partition of partitions) await store(replay.emulator.client, topic, 'ab', partition);
+  for (const partition of partitions) await storeLetters(replay.emulator.client, topic, 'ab', partition);
   let body = mapped(replay.body(), (value, key) => (key === 'fetchOffset' && value ? 1n : value)) as Tree;
   if (body.sessionId) {
     const all = partitions.map((partition) => ({ partition, fetchOffset: 0n, partitionMaxBytes: 1_048_576 }));

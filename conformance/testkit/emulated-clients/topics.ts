@@ -32,7 +32,7 @@ export const versionLimit = ({ topicId }: Topic, of: keyof typeof lastByName): n
  * Asks for Metadata as the client does for this purpose. The response keeps only the named topic, because the
  * errors of others do not count.
  */
-export async function metadata(emulator: Emulator, purpose: Purpose, name?: string): Promise<Tree> {
+export async function requestMetadata(emulator: Emulator, purpose: Purpose, name?: string): Promise<Tree> {
   const { asksAllTopicsFor, allowsCreationFor } = emulator.sends;
   const all = emulator.version('Metadata') === 0 ? [] : null;
   const named = name === undefined ? [] : [{ name }];
@@ -49,7 +49,7 @@ export async function metadata(emulator: Emulator, purpose: Purpose, name?: stri
 
 export async function findTopic(emulator: Emulator, purpose: Purpose, name: string): Promise<Topic> {
   return await emulator.until(async () => {
-    const { topics, brokers } = await metadata(emulator, purpose, name);
+    const { topics, brokers } = await requestMetadata(emulator, purpose, name);
     const [topic] = asList(topics);
     // A producer or consumer then asks for the topic by name.
     if (!topic && emulator.sends.asksAllTopicsFor.includes(purpose))
@@ -95,7 +95,7 @@ export function requireEntry(
 
 export async function findController(emulator: Emulator): Promise<void> {
   await emulator.until(async () => {
-    const { brokers, controllerId } = await metadata(emulator, 'brokers');
+    const { brokers, controllerId } = await requestMetadata(emulator, 'brokers');
     const isListed =
       controllerId === undefined || asList(brokers).some(({ nodeId }) => nodeId === controllerId);
     return isListed || new Broken('Metadata names none of its brokers as the controller', 'META-013');

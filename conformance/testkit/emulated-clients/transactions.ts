@@ -7,7 +7,7 @@
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Consumer } from './consumer.ts';
-import { Broken, type Emulator, isRefusal } from './emulator.ts';
+import { Broken, type Emulator, isRefusedError } from './emulator.ts';
 import { findCoordinator, joinGroup, Member } from './member.ts';
 import { storedValues } from './preparation.ts';
 import { type Identity, identityIn, initProducer, Producer } from './producer.ts';
@@ -105,7 +105,7 @@ export class TransactionalProducer {
   async #withCauseOfV2(api: 'Produce' | 'TxnOffsetCommit', request: Promise<unknown>): Promise<void> {
     const last = lastOfV1[api]!;
     await request.catch((error: unknown) => {
-      if (!this.#isV2 || !isRefusal(error) || this.#emulator.version(api)! > last) throw error;
+      if (!this.#isV2 || !isRefusedError(error) || this.#emulator.version(api)! > last) throw error;
       const needed = `${api} v${last + 1}`;
       throw new Broken(
         `${error.message}: ApiVersions has transaction.version 2, but not ${needed}`,

@@ -2,11 +2,11 @@
 import type { CaseContext } from '../../case.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { readCommitted } from '../producers/markers.ts';
-import { endOf, type Log } from '../records/log-scripts.ts';
-import { filesOf, indexEntries, type SegmentFiles, timeEntries } from './partition-directory.ts';
+import { endOffsetAfter, type Log } from '../records/log-scripts.ts';
+import { indexEntries, partitionFiles, type SegmentFiles, timeEntries } from './partition-directory.ts';
 
 /** Computes the base offsets of the segments, if each takes batches until the next one does not fit. */
-export function basesOf(log: Log, segmentBytes: number): bigint[] {
+export function expectedBaseOffsets(log: Log, segmentBytes: number): bigint[] {
   const bases = [0n];
   let sizeBytes = 0;
   for (const { baseOffset, bytes } of log) {
@@ -47,8 +47,8 @@ export function expectExactIndexes(
 }
 
 /** The offsets in the names of the producer snapshots of partition 0. */
-export const snapshotsOf = async ({ cluster }: CaseContext, topic: string): Promise<bigint[]> =>
-  (await filesOf(cluster.disk(cluster.nodes[0]!), topic))
+export const snapshotOffsets = async ({ cluster }: CaseContext, topic: string): Promise<bigint[]> =>
+  (await partitionFiles(cluster.disk(cluster.nodes[0]!), topic))
     .filter((name) => /^\d{20}\.snapshot$/.test(name))
     .map((name) => BigInt(name.slice(0, 20)));
 
@@ -64,7 +64,7 @@ export async function expectShortLists(
   const { batches } = segment.stream;
   await context.eachExample(batches, async ({ baseOffset, position, bytes }) => {
     const entry = indexEntries(segment.index).find((one) => one.position > position + bytes.length);
-    const bound = entry === undefined ? endOf(batches) : segment.base + BigInt(entry.relative + 1);
+    const bound = entry === undefined ? endOffsetAfter(batches) : segment.base + BigInt(entry.relative + 1);
     const { aborted } = await readCommitted(context, topic, baseOffset, { partitionMaxBytes: 1 });
     const late = aborted.filter((name) => BigInt(name.split('@')[1]!) >= bound);
     context.expect('MARK-030', late, `transactions from ${bound} on in a Fetch at ${baseOffset}`).equals([]);

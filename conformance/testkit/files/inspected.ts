@@ -6,7 +6,7 @@ import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
 
 /** Requirements that the inspector checks in partition directories and checkpoints. */
-export const inspected: readonly RequirementId[] = [
+export const inspectedRequirements: readonly RequirementId[] = [
   ...(['LOG-001', 'LOG-002', 'LOG-003', 'LOG-006', 'LOG-007'] as const),
   ...(['IDX-001', 'IDX-003', 'CKP-001', 'CKP-004', 'CKP-006'] as const),
   ...(['BAT-003', 'BAT-005', 'IDM-007', 'MARK-016', 'MARK-017'] as const),
@@ -27,12 +27,12 @@ export async function expectInspected(
   const mine = inspectDirectory(tree).findings.filter(
     ({ severity, file, message }) => severity !== 'note' && (isOwn(file) || isOwn(message)),
   );
-  for (const id of inspected) {
+  for (const id of inspectedRequirements) {
     const findings = mine
       .filter(({ requirement }) => requirement === id)
       .map(({ file, start, end, message }) => `${file} ${start ?? ''}..${end ?? ''} ${message}`);
     expect(id, findings, `problems that ktck check finds ${when}`).equals([]);
   }
-  const others = mine.filter(({ requirement }) => !inspected.includes(requirement));
+  const others = mine.filter(({ requirement }) => !inspectedRequirements.includes(requirement));
   expect('LOG-002', others, `other problems that ktck check finds ${when}`).equals([]);
 }

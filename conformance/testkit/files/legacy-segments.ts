@@ -8,14 +8,14 @@ import type { CaseContext } from '../../case.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { batch, type Content } from '../records/batches.ts';
 import {
+  encodeMessage,
   type Format,
   type Message,
-  message,
   messageSet,
   newestOf,
-  seenOf,
-  three,
-  wrapped,
+  recordsOfMessages,
+  threeMessages,
+  wrapBytes,
 } from '../records/legacy-messages.ts';
 import { untilServed } from '../records/list-offsets.ts';
 import { replaceSegments } from './partition-directory.ts';
@@ -27,26 +27,27 @@ export interface Piece {
 }
 
 /** The bytes of all parts, in order. */
-export const bytesOf = (pieces: readonly Piece[]): Uint8Array => joinBytes(pieces.map(({ bytes }) => bytes));
+export const joinPieces = (pieces: readonly Piece[]): Uint8Array =>
+  joinBytes(pieces.map(({ bytes }) => bytes));
 
 /** The records that a consumer must get from these pieces. */
-export const seenIn = (pieces: readonly Piece[]): Content[] => pieces.flatMap(({ seen }) => seen);
+export const recordsOfPieces = (pieces: readonly Piece[]): Content[] => pieces.flatMap(({ seen }) => seen);
 
 /** Gives the messages consecutive offsets from `base` on. */
 const numbered = (specs: readonly Message[], base: bigint): Message[] =>
   specs.map((one, at) => ({ ...one, offset: base + BigInt(at) }));
 
 /** Messages without a wrapper. */
-export const plain = (magic: Format, specs: readonly Message[], base: bigint): Piece => ({
+export const plainMessages = (magic: Format, specs: readonly Message[], base: bigint): Piece => ({
   bytes: messageSet(magic, numbered(specs, base)),
-  seen: seenOf(magic, specs, base),
+  seen: recordsOfMessages(magic, specs, base),
 });
 
 /**
  * Builds a compressed wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative
  * in format 1; its own is that of the last message.
  */
-export function packed(
+export function storedWrapper(
   magic: Format,
   codec: 'gzip' | 'snappy' | 'lz4',
   specs: readonly Message[],
@@ -54,23 +55,23 @@ export function packed(
 ): Piece {
   const inner = messageSet(magic, magic === 0 ? numbered(specs, base) : specs);
   const said = { offset: base + BigInt(specs.length - 1), timestamp: newestOf(specs) };
-  return { bytes: wrapped(magic, codec, inner, said), seen: seenOf(magic, specs, base) };
+  return { bytes: wrapBytes(magic, codec, inner, said), seen: recordsOfMessages(magic, specs, base) };
 }
 
 /** Builds one stored message with LogAppendTime. */
 export const stamped = (spec: Message, base: bigint): Piece => ({
-  bytes: message(1, { ...spec, offset: base, attributes: 8 }),
-  seen: seenOf(1, [spec], base),
+  bytes: encodeMessage(1, { ...spec, offset: base, attributes: 8 }),
+  seen: recordsOfMessages(1, [spec], base),
 });
 
 /** Nineteen records from offset 0 on, in every variant of the old formats. */
-export const everyShape = (now: bigint): Piece[] => [
-  plain(0, three(now), 0n),
-  packed(0, 'gzip', three(now), 3n),
-  plain(1, three(now), 6n),
-  packed(1, 'lz4', three(now + 1n), 9n),
-  packed(0, 'lz4', three(now), 12n),
-  packed(1, 'snappy', three(now + 2n), 15n),
+export const everyLegacyShape = (now: bigint): Piece[] => [
+  plainMessages(0, threeMessages(now), 0n),
+  storedWrapper(0, 'gzip', threeMessages(now), 3n),
+  plainMessages(1, threeMessages(now), 6n),
+  storedWrapper(1, 'lz4', threeMessages(now + 1n), 9n),
+  storedWrapper(0, 'lz4', threeMessages(now), 12n),
+  storedWrapper(1, 'snappy', threeMessages(now + 2n), 15n),
   stamped({ key: 'k', value: 'stamped', timestamp: now + 3n }, 18n),
 ];
 
@@ -78,7 +79,7 @@ export const everyShape = (now: bigint): Piece[] => [
  * Stops the node, writes the first segment of partition 0 of each topic, and waits until all partitions
  * answer again.
  */
-export async function plant(
+export async function plantSegments(
   { client, cluster }: CaseContext,
   how: 'clean' | 'kill',
   segments: ReadonlyMap<string, Uint8Array>,

@@ -1,8 +1,8 @@
 /**
  * Reads and writes the files of a partition: segments, indexes and checkpoints.
  *
- * Shape   `segmentsOf(disk, topic)` in ascending order; `indexEntries` and `timeEntries` stop at the zeros of
- *         a preallocated tail.
+ * Shape   `readSegments(disk, topic)` in ascending order; `indexEntries` and `timeEntries` stop at the zeros
+ *         of a preallocated tail.
  * Units   base offsets and timestamps are bigint; positions are bytes.
  * Source  spec/text/12-log.md and 13-index.md.
  */
@@ -19,12 +19,12 @@ import { segmentSetting } from '../records/segments.ts';
 
 export { indexEntries, timeEntries };
 
-export const cleanShutdown = '.kafka_cleanshutdown';
-export const recoveryPoints = 'recovery-point-offset-checkpoint';
-export const highWatermarks = 'replication-offset-checkpoint';
-export const logStarts = 'log-start-offset-checkpoint';
-export const cleanerOffsets = 'cleaner-offset-checkpoint';
-export const leaderEpochs = 'leader-epoch-checkpoint';
+export const cleanShutdownFile = '.kafka_cleanshutdown';
+export const recoveryPointFile = 'recovery-point-offset-checkpoint';
+export const highWatermarkFile = 'replication-offset-checkpoint';
+export const logStartFile = 'log-start-offset-checkpoint';
+export const cleanerOffsetFile = 'cleaner-offset-checkpoint';
+export const leaderEpochFile = 'leader-epoch-checkpoint';
 
 /** One `.log` file. */
 export interface Segment {
@@ -45,7 +45,7 @@ export interface SegmentFiles extends Segment {
  * Names in a directory, sorted. If a running broker renames a file during the listing, the listing is
  * repeated.
  */
-export async function namesIn(disk: NodeDisk, path: string): Promise<string[]> {
+export async function listDirectory(disk: NodeDisk, path: string): Promise<string[]> {
   for (let attempt = 1; ; attempt++) {
     try {
       return (await disk.list(path)).map(({ name }) => name).sort();
@@ -57,13 +57,13 @@ export async function namesIn(disk: NodeDisk, path: string): Promise<string[]> {
 }
 
 /** Names of the files of a partition. */
-export const filesOf = async (disk: NodeDisk, topic: string, partition = 0): Promise<string[]> =>
-  await namesIn(disk, `${topic}-${partition}`);
+export const partitionFiles = async (disk: NodeDisk, topic: string, partition = 0): Promise<string[]> =>
+  await listDirectory(disk, `${topic}-${partition}`);
 
 /** All segments of a partition with their batches. */
-export async function segmentsOf(disk: NodeDisk, topic: string, partition = 0): Promise<Segment[]> {
+export async function readSegments(disk: NodeDisk, topic: string, partition = 0): Promise<Segment[]> {
   const segments: Segment[] = [];
-  for (const name of (await filesOf(disk, topic, partition)).filter((one) => one.endsWith('.log'))) {
+  for (const name of (await partitionFiles(disk, topic, partition)).filter((one) => one.endsWith('.log'))) {
     const stem = name.slice(0, -'.log'.length);
     const bytes = await disk.read(`${topic}-${partition}/${name}`);
     segments.push({
@@ -82,13 +82,13 @@ export const baseOffsetsOf = async (
   topic: string,
   partition = 0,
 ): Promise<bigint[]> =>
-  (await segmentsOf(cluster.disk(cluster.nodes[0]!), topic, partition)).map(({ base }) => base);
+  (await readSegments(cluster.disk(cluster.nodes[0]!), topic, partition)).map(({ base }) => base);
 
 /**
  * Waits until the node has this many batches, as a preparation. A follower makes the directory of a partition
  * a moment after the topic exists.
  */
-export async function untilStored(
+export async function untilBatchesOnDisk(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
   node: number,
   topic: string,
@@ -96,8 +96,8 @@ export async function untilStored(
 ): Promise<void> {
   const disk = cluster.disk(node);
   const stored = async (): Promise<number> => {
-    if (!(await namesIn(disk, '')).includes(`${topic}-0`)) return 0;
-    return (await segmentsOf(disk, topic))[0]?.stream.batches.length ?? 0;
+    if (!(await listDirectory(disk, '')).includes(`${topic}-0`)) return 0;
+    return (await readSegments(disk, topic))[0]?.stream.batches.length ?? 0;
   };
   await client.waitFor(
     preparation(`${batches} batches of ${topic} on the disk of broker ${node}`),
@@ -115,13 +115,13 @@ export async function indexedSegmentsOf(
   topic: string,
   partition = 0,
 ): Promise<SegmentFiles[]> {
-  const names = await filesOf(disk, topic, partition);
+  const names = await partitionFiles(disk, topic, partition);
   const read = async (stem: string, suffix: string): Promise<Uint8Array> => {
     const path = `${stem}.${suffix}`;
     return names.includes(path.slice(path.lastIndexOf('/') + 1)) ? await disk.read(path) : new Uint8Array(0);
   };
   const indexed: SegmentFiles[] = [];
-  for (const segment of await segmentsOf(disk, topic, partition)) {
+  for (const segment of await readSegments(disk, topic, partition)) {
     const { stem } = segment;
     indexed.push({ ...segment, index: await read(stem, 'index'), timeindex: await read(stem, 'timeindex') });
   }
@@ -133,7 +133,7 @@ export async function indexedSegmentsOf(
  * snapshots. The broker must be stopped.
  */
 export async function replaceSegments(disk: NodeDisk, topic: string, bytes: Uint8Array): Promise<void> {
-  for (const name of await filesOf(disk, topic))
+  for (const name of await partitionFiles(disk, topic))
     if (/\.(log|index|timeindex|snapshot)$/.test(name)) await disk.remove(`${topic}-0/${name}`);
   await disk.write(`${topic}-0/00000000000000000000.log`, bytes);
 }
@@ -146,9 +146,9 @@ export function isTrimmed({ index, timeindex }: SegmentFiles): boolean {
 }
 
 /** The content of a text file, or `undefined` if it does not exist. */
-export async function textOf(disk: NodeDisk, path: string): Promise<string | undefined> {
+export async function readText(disk: NodeDisk, path: string): Promise<string | undefined> {
   const slash = path.lastIndexOf('/');
-  const found = await namesIn(disk, slash < 0 ? '.' : path.slice(0, slash));
+  const found = await listDirectory(disk, slash < 0 ? '.' : path.slice(0, slash));
   if (!found.includes(path.slice(slash + 1))) return undefined;
   return new TextDecoder().decode(await disk.read(path));
 }
@@ -170,7 +170,7 @@ export async function checkpointOffset(
   topic: string,
   partition = 0,
 ): Promise<bigint | undefined> {
-  const rows = checkpointRows(await textOf(disk, checkpoint), 3);
+  const rows = checkpointRows(await readText(disk, checkpoint), 3);
   const row = rows?.find(([name, index]) => name === topic && index === String(partition));
   return row && BigInt(row[2]!);
 }
@@ -186,7 +186,7 @@ export const epochRows = async (
 ): Promise<string[][] | undefined> =>
   await client.eventually(
     async () =>
-      checkpointRows(await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`), 2),
+      checkpointRows(await readText(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochFile}`), 2),
     (rows) => rows?.some(([found]) => Number(found) === epoch) ?? false,
   );
 

@@ -25,7 +25,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import { Member } from './classic-member.ts';
-import { bytes, type MemberOptions } from './classic-requests.ts';
+import { encodeText, type MemberOptions } from './classic-requests.ts';
 
 /** The APIs that a group with the classic protocol needs, for `apis` of a case. */
 export const groupApis = {
@@ -72,7 +72,7 @@ export class Group {
       untestable('declined', 'the members of the group are never in one generation (GRP-004)');
     if (!members.some(({ id, joined }) => joined.leader === id))
       unexpected('no-leader', 'the leader in the JoinGroup response is not a member');
-    const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
+    const assignments = Object.fromEntries(members.map(({ id }, index) => [id, encodeText(`m${index}`)]));
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});
     for (const member of members) {

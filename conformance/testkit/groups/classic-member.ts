@@ -15,7 +15,7 @@ import { coordinatorErrors, startingCoordinatorErrors } from '../../driver/clien
 import { unexpected } from '../../driver/endings.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { mustSucceed, untilDone } from '../cluster/retries.ts';
+import { mustSucceed, untilSucceeded } from '../cluster/retries.ts';
 import { ClassicRequests, type MemberOptions } from './classic-requests.ts';
 
 /** Longer than the first rebalance of a group waits with any usual setting. */
@@ -33,11 +33,11 @@ export async function untilCommitted(
     const failed = (await commit()).filter((code) => code !== NONE);
     return { errorCode: failed.length === 0 ? NONE : Number(failed[0]) };
   };
-  await untilDone(client, 'OffsetCommit', attempt, coordinatorErrors, 100);
+  await untilSucceeded(client, 'OffsetCommit', attempt, coordinatorErrors, 100);
 }
 
 /** Decodes a field of bytes as UTF-8. */
-export const text = (value: Tree[string] | undefined): string =>
+export const decodeText = (value: Tree[string] | undefined): string =>
   new TextDecoder().decode(value as Uint8Array);
 
 type Joined = ResponseOf<'JoinGroup'>;

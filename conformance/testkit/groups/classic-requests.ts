@@ -3,14 +3,14 @@
  * connection of its own.
  */
 import type { Request, RequestOf } from '../../wire/messages.ts';
-import { offsetsOf } from './commits.ts';
+import { topicsToCommit } from './commits.ts';
 
 /** Encodes a text as UTF-8. */
-export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+export const encodeText = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Encodes the metadata of a consumer: version 0, its topics, no user data. */
-export function subscription(...topics: readonly string[]): Uint8Array {
-  const names = topics.map(bytes);
+export function encodeSubscription(...topics: readonly string[]): Uint8Array {
+  const names = topics.map(encodeText);
   const size = 2 + 4 + names.reduce((sum, name) => sum + 2 + name.length, 0) + 4;
   const view = new DataView(new ArrayBuffer(size));
   view.setInt32(2, names.length);
@@ -61,7 +61,7 @@ export class ClassicRequests {
       groupId: this.groupId,
       ...this.#member(true),
       protocolType,
-      protocols: this.options.protocols ?? [{ name: 'range', metadata: subscription('ktck') }],
+      protocols: this.options.protocols ?? [{ name: 'range', metadata: encodeSubscription('ktck') }],
       sessionTimeoutMs,
       ...(version >= 1 ? { rebalanceTimeoutMs } : {}),
     };
@@ -90,7 +90,7 @@ export class ClassicRequests {
     changes: RequestOf<'OffsetCommit'> = {},
   ): Request<'OffsetCommit'> {
     const { generationId: generationIdOrMemberEpoch, ...name } = this.#name(version >= 7);
-    const topics = offsetsOf(topic, 0, offset);
+    const topics = topicsToCommit(topic, 0, offset);
     return ['OffsetCommit', version, { ...name, generationIdOrMemberEpoch, topics, ...changes }];
   }
 

@@ -122,7 +122,7 @@ export class Commits {
     where: string,
   ): boolean {
     const outcomes = this.#partitions.map((partition) => {
-      const found = offsetIn(answer, partition);
+      const found = fetchedOffset(answer, partition);
       const what = `committed offset of partition ${partition} ${where}`;
       return expect(id, found, what, 'offset').equals(this.#expected(partition, found));
     });
@@ -141,7 +141,7 @@ export class Commits {
   async wrongAtCoordinator(): Promise<string[]> {
     const answer = await this.fetch();
     return this.#partitions.flatMap((partition) => {
-      const found = offsetIn(answer, partition);
+      const found = fetchedOffset(answer, partition);
       const last = this.#expected(partition, found);
       return found === last ? [] : [`${found} for partition ${partition}, after a commit of ${last}`];
     });
@@ -177,7 +177,11 @@ export class Commits {
 
   /** Builds the OffsetCommit request for a commit. */
   #request({ partition, offset }: Commit): Request<'OffsetCommit'> {
-    return commitRequest(this.#brokers, this.#coordinator.key, offsetsOf(this.#topic, partition, offset));
+    return commitRequest(
+      this.#brokers,
+      this.#coordinator.key,
+      topicsToCommit(this.#topic, partition, offset),
+    );
   }
 
   /** Records a commit as acknowledged if the response says so, and returns the error code. */
@@ -204,9 +208,11 @@ export async function workingCommits({ brokers, topic }: Partition): Promise<Com
 export type CommittedTopics = NonNullable<RequestOf<'OffsetCommit'>['topics']>;
 
 /** The topics of OffsetCommit and TxnOffsetCommit for one offset. */
-export const offsetsOf = (name: string, partitionIndex: number, committedOffset: bigint): CommittedTopics => [
-  { name, partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] },
-];
+export const topicsToCommit = (
+  name: string,
+  partitionIndex: number,
+  committedOffset: bigint,
+): CommittedTopics => [{ name, partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] }];
 
 export function commitRequest(
   { client }: Pick<Brokers, 'client'>,
@@ -231,6 +237,6 @@ export function offsetFetchRequest(
 }
 
 /** The offset of a partition in a response to OffsetFetch for one topic. */
-export const offsetIn = ({ topics }: ResponseOf<'OffsetFetch'>, partition: number): bigint =>
+export const fetchedOffset = ({ topics }: ResponseOf<'OffsetFetch'>, partition: number): bigint =>
   topics?.[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.committedOffset ??
   noOffset;

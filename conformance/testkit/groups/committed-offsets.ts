@@ -35,7 +35,7 @@ export interface Offset {
  * Sends OffsetCommit, and returns the error codes in the order of the offsets. `changes` replace fields of
  * the request.
  */
-export async function commit(
+export async function commitOffsets(
   client: Client,
   groupId: string,
   offsets: readonly Offset[],
@@ -62,23 +62,23 @@ export async function commit(
 }
 
 /**
- * Commits like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member
- * joins, commits and leaves.
+ * Commits like `commitOffsets`. If the broker takes commits only from members, which GOF-006 reports, a
+ * member joins, commits and leaves.
  */
 export async function commitOrJoin(
-  ...[client, groupId, offsets, version, changes]: Parameters<typeof commit>
+  ...[client, groupId, offsets, version, changes]: Parameters<typeof commitOffsets>
 ): Promise<(number | undefined)[]> {
-  const codes = await commit(client, groupId, offsets, version, changes);
+  const codes = await commitOffsets(client, groupId, offsets, version, changes);
   if (!codes.includes(UNKNOWN_MEMBER_ID) || !client.versions('JoinGroup')) return codes;
   const [member] = await new Group(client, groupId, await client.coordinatorOf('group', groupId)).stable({});
   const membership = { memberId: member!.id, generationIdOrMemberEpoch: member!.generation };
-  const asMember = await commit(client, groupId, offsets, version, { ...changes, ...membership });
+  const asMember = await commitOffsets(client, groupId, offsets, version, { ...changes, ...membership });
   await member!.leave();
   return asMember;
 }
 
 /** Commits offsets that the case needs, and repeats that until they are accepted. */
-export const storeOffsets = async (...asked: Parameters<typeof commit>): Promise<void> =>
+export const storeOffsets = async (...asked: Parameters<typeof commitOffsets>): Promise<void> =>
   await untilCommitted(asked[0], async () => await commitOrJoin(...asked));
 
 /** Builds one partition of an OffsetCommit request. */

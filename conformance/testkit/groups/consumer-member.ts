@@ -26,7 +26,7 @@ import { findGroup } from './classic-group.ts';
  */
 export const consumerApis = { Metadata: 10, FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };
 /** The release that has this protocol without a special setting. */
-export const consumersSince = '4.0';
+export const consumerProtocolRelease = '4.0';
 
 export interface ConsumerOptions {
   readonly topics?: readonly string[];
@@ -159,12 +159,12 @@ export async function openConsumers(
   const connection = await client.connect(await client.coordinatorOf('group', groupId));
   const names = new Map<string, string>();
   for (const name of options.named ?? options.topics ?? []) names.set(await client.topicId(name), name);
-  const ids = Array.from({ length: count }, (_, i) => memberId(context, i));
+  const ids = Array.from({ length: count }, (_, i) => newMemberId(context, i));
   return ids.map((id) => new Consumer(client, connection, groupId, names, id, options));
 }
 
 /** Creates a topic, and members of a new group that subscribe to it and have not joined yet. */
-export async function openOnTopic(
+export async function openConsumersOnTopic(
   context: CaseContext,
   count: number,
   partitions: number,
@@ -176,7 +176,7 @@ export async function openOnTopic(
 }
 
 /** Makes up a member id, as clients do: a UUID in Kafka's notation. */
-export const memberId = ({ random }: Pick<CaseContext, 'random'>, index: number): string =>
+export const newMemberId = ({ random }: Pick<CaseContext, 'random'>, index: number): string =>
   `${String.fromCharCode(97 + index)}${Array.from({ length: 21 }, () => random(36).toString(36)).join('')}`;
 
 /** How often members send heartbeats here, and for how long a group may need to come to rest. */
@@ -189,7 +189,7 @@ const calmBeats = 6;
  * Sends heartbeats until the members have this many partitions together and nothing changes any more. `watch`
  * sees each answer. Returns whether they came so far.
  */
-export async function settle(
+export async function heartbeatUntilStable(
   { client }: Pick<CaseContext, 'client'>,
   members: readonly Consumer[],
   partitions: number,
@@ -218,7 +218,8 @@ export async function untilAssigned(
   partitions: number,
 ): Promise<void> {
   const codes: number[] = [];
-  if (await settle(context, members, partitions, ({ errorCode }) => codes.push(errorCode))) return;
+  if (await heartbeatUntilStable(context, members, partitions, ({ errorCode }) => codes.push(errorCode)))
+    return;
   // If the coordinator was unavailable, a retry of the case may succeed.
   mustSucceed('ConsumerGroupHeartbeat', codes.find((code) => coordinatorErrors.has(code)) ?? NONE);
   if (codes.every((code) => code === NONE)) endUnassigned(members, partitions);
@@ -236,7 +237,7 @@ function endUnassigned(members: readonly Consumer[], partitions: number): never 
 }
 
 /** Sends heartbeats of one member until it has these partitions. Returns those that it has in the end. */
-export async function beatUntil(
+export async function heartbeatUntil(
   { client }: Pick<CaseContext, 'client'>,
   member: Consumer,
   wanted: readonly string[],
@@ -255,17 +256,17 @@ export async function untilOwned(
   member: Consumer,
   wanted: readonly string[],
 ): Promise<void> {
-  if ((await beatUntil(context, member, wanted)).join() === [...wanted].sort().join()) return;
+  if ((await heartbeatUntil(context, member, wanted)).join() === [...wanted].sort().join()) return;
   mustSucceed('ConsumerGroupHeartbeat', (await member.beat()).errorCode);
   endUnassigned([member], wanted.length);
 }
 
 /** The partitions that several members have at the same time. */
-export function sharedBy(members: readonly Consumer[]): string[] {
+export function sharedPartitions(members: readonly Consumer[]): string[] {
   const all = members.flatMap((member) => member.has());
   return all.filter((partition, i) => all.indexOf(partition) !== i);
 }
 
 /** Names all partitions of a topic, as sorted texts such as `orders-0`. */
-export const partitionsOf = (topic: string, count: number): string[] =>
+export const namesOfPartitions = (topic: string, count: number): string[] =>
   Array.from({ length: count }, (_, partition) => `${topic}-${partition}`).sort();

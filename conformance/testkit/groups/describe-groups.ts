@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 import type { Group } from './classic-group.ts';
 
 /** Describes the group, with its members in the order of their ids. */
-export async function describeSorted(group: Group): Promise<Tree> {
+export async function describeGroup(group: Group): Promise<Tree> {
   const { members, ...row } = await group.describe();
   return { ...row, members: byMemberId(members) };
 }

@@ -23,7 +23,7 @@ import type { Client } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
+import { ControllerConnection, metadataFetch, untilQuorumLeader } from '../cluster/controllers.ts';
 import {
   awaitedAs,
   hasIsr,
@@ -87,17 +87,25 @@ export class FakeBroker {
   }
 
   /** Makes a fake broker, and connects it to the active controller. It is not registered yet. */
-  static async open(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
+  static async open(
+    context: CaseContext,
+    id = unusedBrokerId(context),
+    address?: Address,
+  ): Promise<FakeBroker> {
     const { cluster, untestable } = context;
     const [only = untestable('no node of the cluster is only a controller'), ...others] = cluster.controllers;
-    const active = others.length === 0 ? only : (await untilLed(context)).leader;
+    const active = others.length === 0 ? only : (await untilQuorumLeader(context)).leader;
     const controller = await ControllerConnection.open(context, active);
     const surroundings = await surroundingsOf(context);
     return new FakeBroker(id, context.client, controller, { ...surroundings, ...(address && { address }) });
   }
 
   /** Makes a fake broker, registers it, and waits until it is unfenced. */
-  static async join(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
+  static async join(
+    context: CaseContext,
+    id = unusedBrokerId(context),
+    address?: Address,
+  ): Promise<FakeBroker> {
     const broker = await FakeBroker.open(context, id, address);
     await broker.register('first');
     await broker.untilUnfenced();
@@ -231,7 +239,8 @@ export const fakeBrokerConfig = {
 };
 
 /** An id that no other case of the cluster uses. */
-export const unusedId = ({ random }: Pick<CaseContext, 'random'>): number => 1_000 + random(1_000_000_000);
+export const unusedBrokerId = ({ random }: Pick<CaseContext, 'random'>): number =>
+  1_000 + random(1_000_000_000);
 
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
@@ -263,7 +272,7 @@ async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroun
  * `inSync` are its ISR and its leader serves it. Metadata names a leader a moment before it does. A timeout
  * is inconclusive unless a requirement promises this ISR.
  */
-export async function createOn(
+export async function createOnBrokers(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
   name: string,
   brokerIds: readonly number[],
@@ -300,7 +309,7 @@ export async function createOn(
  * Returns partition 0 with every change that the controller has made so far. A broker applies the metadata
  * log in order, so it has these changes once it lists a topic that was created after them.
  */
-export async function currentState(context: CaseContext, topic: string): Promise<PartitionState> {
+export async function currentPartitionState(context: CaseContext, topic: string): Promise<PartitionState> {
   const { client, cluster, random, topicName } = context;
   const connection = await client.connect(cluster.nodes[0]);
   const later = topicName(`later-${random(1_000_000_000)}`);

@@ -28,11 +28,11 @@ import type { Draft } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { absentBroker, nextLeaderEpoch } from '../admin/leader-epochs.ts';
 import { batch, concat } from '../records/batches.ts';
-import { endOf, type Log } from '../records/log-scripts.ts';
-import { createOn, FakeBroker, listenersAt } from './fake-broker.ts';
+import { endOffsetAfter, type Log } from '../records/log-scripts.ts';
+import { createOnBrokers, FakeBroker, listenersAt } from './fake-broker.ts';
 import { joinCluster } from './join-cluster.ts';
 import type { Incoming } from './own-requests.ts';
-import { isApi, takeOwn, whileServing } from './own-requests.ts';
+import { isApi, takeRequestsAbout, whileServing } from './own-requests.ts';
 
 /** The offset and the epochs in a follower's Fetch. */
 export interface Position {
@@ -87,7 +87,7 @@ export class FakeLeader {
     const { id } = await joinCluster(context, { listener });
     const leader = new FakeLeader(context, id, listener, topic, await absentBroker(context));
     const replicas = [id, cluster.nodes[0]!];
-    await createOn(context, topic, replicas, replicas, configs);
+    await createOnBrokers(context, topic, replicas, replicas, configs);
     return leader;
   }
 
@@ -176,7 +176,7 @@ export class FakeLeader {
     // A follower that gets no records asks again at once. Real leaders let it wait.
     if (this.positions.at(-1)?.fetchOffset === this.#endOffset) await this.#context.client.sleep(pauseMs);
     for (const [request, answer] of this.#answers) await this.#listener.answer(request, answer);
-    const requests = await takeOwn(this.#listener, [
+    const requests = await takeRequestsAbout(this.#listener, [
       this.topic,
       await this.#context.client.topicId(this.topic),
     ]);
@@ -185,7 +185,7 @@ export class FakeLeader {
   }
 
   get #endOffset(): bigint {
-    return endOf(this.batches);
+    return endOffsetAfter(this.batches);
   }
 
   /**
@@ -234,7 +234,7 @@ export class FakeLeader {
   /** The largest epoch up to this one that has records, and the offset behind them. */
   #endOf(epoch: number): { readonly epoch: number; readonly endOffset: bigint } {
     const upTo = this.batches.filter(({ partitionLeaderEpoch }) => partitionLeaderEpoch <= epoch);
-    return { epoch: upTo.at(-1)?.partitionLeaderEpoch ?? epoch, endOffset: endOf(upTo) };
+    return { epoch: upTo.at(-1)?.partitionLeaderEpoch ?? epoch, endOffset: endOffsetAfter(upTo) };
   }
 
   /** The bytes of the batches that one response has from this offset on. */

@@ -14,9 +14,9 @@ import type { Client, Listener, NodeRequest } from '../../driver/client/client.t
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
-import { onlyRow } from '../cluster/brokers.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
+import { removeVoterRequest, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
+import { onlyPartition } from '../cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../cluster/controllers.ts';
 import { FakeVoter } from './fake-voter.ts';
 import { whileServing } from './own-requests.ts';
 import { followersOf } from './voters.ts';
@@ -51,7 +51,7 @@ export class FakeListeningVoter {
     const { client, cluster, untestable } = context;
     // Kill one follower, and update its address at the leader to that of the fake. Then kill the other
     // follower and restart the leader, which must now turn to the fake.
-    const { leader: node, epoch } = await untilLed(context);
+    const { leader: node, epoch } = await untilQuorumLeader(context);
     const [replaced, other] = followersOf(context, { leader: node });
     const administrator = await VoterAdministrator.open(context, node);
     const accepted = async (what: string, ask: () => Promise<unknown>): Promise<void> => {
@@ -66,7 +66,7 @@ export class FakeListeningVoter {
     const controller = await ControllerConnection.open(context, node);
     const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const update = {
-      ...removalOf(key),
+      ...removeVoterRequest(key),
       clusterId: clusterId!,
       currentLeaderEpoch: epoch,
       listeners: endpointsOf(listener),
@@ -76,10 +76,10 @@ export class FakeListeningVoter {
       'another listener',
       async () => (await controller.call('UpdateRaftVoter', update)).errorCode,
     );
-    const end = (await untilLed(context, [node])).voters.get(node) ?? 0n;
+    const end = (await untilQuorumLeader(context, [node])).voters.get(node) ?? 0n;
     await client.waitFor(
       preparation('the commit of the new listener'),
-      async () => await untilLed(context, [node]),
+      async () => await untilQuorumLeader(context, [node]),
       ({ highWatermark }) => highWatermark >= end,
     );
     const { apiKeys } = await (await client.connect(node)).call('ApiVersions', 3, software);
@@ -131,7 +131,7 @@ export class FakeListeningVoter {
   /** Builds the fake voter's response to a request. It grants every vote. */
   #answerTo({ api, body }: NodeRequest): Tree {
     if (api === 'ApiVersions') return { errorCode: NONE, apiKeys: this.#parts.apiKeys };
-    const partition = onlyRow(body.topics) ?? {};
+    const partition = onlyPartition(body.topics) ?? {};
     if (api === 'Fetch') {
       // Brokers look for the leader here, too.
       const isOfVoter = (body.replicaState as Tree | undefined)?.replicaId === this.node;

@@ -2,11 +2,11 @@
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow } from '../cluster/brokers.ts';
+import { onlyPartition } from '../cluster/brokers.ts';
 import { metadataTopic } from '../cluster/controllers.ts';
 import { uuidOf } from './fake-broker.ts';
 import { FakeVoter } from './fake-voter.ts';
-import type { hangUp, silence } from './fake-zk-broker.ts';
+import type { closeConnection, noAnswer } from './fake-zk-broker.ts';
 
 export interface Received extends NodeRequest {
   /** The only partition of a request about the metadata log. */
@@ -15,8 +15,11 @@ export interface Received extends NodeRequest {
   readonly replicaId: unknown;
 }
 
-/** A response, or `hangUp` to close the connection. A request that gets `silence` comes up again later. */
-export type Answer = Tree | typeof silence | typeof hangUp;
+/**
+ * A response, or `closeConnection` to close the connection. A request that gets `noAnswer` comes up again
+ * later.
+ */
+export type Answer = Tree | typeof noAnswer | typeof closeConnection;
 
 /**
  * The response to Vote, BeginQuorumEpoch or EndQuorumEpoch of a voter that accepts the epoch; `fields` are
@@ -67,7 +70,7 @@ export class FakeQuorumMember {
     for (const request of await this.listener.take()) {
       const { body } = request;
       const replicaId = (body.replicaState as Tree | undefined)?.replicaId ?? body.replicaId;
-      const received = { ...request, partition: onlyRow(body.topics) ?? {}, replicaId };
+      const received = { ...request, partition: onlyPartition(body.topics) ?? {}, replicaId };
       this.received.push(received);
       this.waiting = [...this.waiting, received];
     }

@@ -21,15 +21,15 @@ import { asList } from '../../driver/client/destinations.ts';
 import type { Awaited, WaitLimits } from '../../driver/waits.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { removalOf, VoterAdministrator } from '../admin/voter-administrator.ts';
-import { onlyRow } from '../cluster/brokers.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
-import { sorted } from '../cluster/replicas.ts';
+import { removeVoterRequest, VoterAdministrator } from '../admin/voter-administrator.ts';
+import { onlyPartition } from '../cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilQuorumLeader } from '../cluster/controllers.ts';
+import { sortedIds } from '../cluster/replicas.ts';
 import { fakeBrokerConfig } from './fake-broker.ts';
 import { FakeMetadataLog } from './fake-metadata-log.ts';
 import { type Answer, electionAnswer, FakeQuorumMember, type Received } from './fake-quorum-member.ts';
 import { FakeVoter } from './fake-voter.ts';
-import { hangUp, silence } from './fake-zk-broker.ts';
+import { closeConnection, noAnswer } from './fake-zk-broker.ts';
 
 export const fetchTimeoutMs = 10_000;
 
@@ -47,8 +47,8 @@ export const withFakeQuorum = {
 } as const;
 
 /** The node ids in rows of a response or record, sorted. */
-export const idsOf = (rows: unknown, field: string): number[] =>
-  sorted(asList(rows).map((row) => Number(row[field])));
+export const nodeIdsOf = (rows: unknown, field: string): number[] =>
+  sortedIds(asList(rows).map((row) => Number(row[field])));
 
 /**
  * A wait takes about a minute: a round of work without requests takes 40 ms, and the later rounds have a
@@ -93,7 +93,7 @@ export class FakeQuorum {
   /** Prepares fake nodes beside the real controller, which can then be added to the voters. */
   static async open(context: CaseContext): Promise<FakeQuorum> {
     const { client, untestable } = context;
-    const { leader: node, epoch } = await untilLed(context);
+    const { leader: node, epoch } = await untilQuorumLeader(context);
     const administrator = await VoterAdministrator.open(context, node);
     const upgrade = async (): Promise<number> => await administrator.setVersion(1);
     if ((await client.eventually(upgrade, (errorCode) => errorCode === NONE)) !== 0)
@@ -175,7 +175,7 @@ export class FakeQuorum {
   /** The partition in the response of the real controller to DescribeQuorum. */
   async describe(): Promise<Tree> {
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-    return onlyRow((await this.controller.call('DescribeQuorum', { topics })).topics) ?? {};
+    return onlyPartition((await this.controller.call('DescribeQuorum', { topics })).topics) ?? {};
   }
 
   /** Waits until the voters that follow have told the real leader that they have all of its log. */
@@ -191,7 +191,7 @@ export class FakeQuorum {
   /** Returns the error code of AddRaftVoter. */
   async add(voter: FakeQuorumMember): Promise<unknown> {
     const connection = await this.#context.client.connect(this.node);
-    const body = { ...removalOf(voter), timeoutMs: 30_000, listeners: voter.endpoints };
+    const body = { ...removeVoterRequest(voter), timeoutMs: 30_000, listeners: voter.endpoints };
     await connection.send('AddRaftVoter', 0, body);
     const reply = await this.replyOn(connection);
     return reply.kind === 'answer' ? reply.body.errorCode : reply.kind;
@@ -271,9 +271,11 @@ export class FakeQuorum {
       await voter.receive();
       for (const request of voter.waiting) {
         const answer = voter.answers[request.api]?.(request) ?? this.#usualAnswer(voter, request);
-        if (answer === silence) continue;
+        if (answer === noAnswer) continue;
         voter.waiting = voter.waiting.filter((other) => other !== request);
-        await (answer === hangUp ? voter.listener.hangUp(request) : voter.listener.answer(request, answer));
+        await (answer === closeConnection
+          ? voter.listener.hangUp(request)
+          : voter.listener.answer(request, answer));
       }
       if (!voter.follows) continue;
       await this.fetch(voter, voter.endOffset);
@@ -326,7 +328,7 @@ export class FakeQuorum {
     if (divergingEpoch.epoch !== lastFetchedEpoch || divergingEpoch.endOffset < fetchOffset)
       return this.fetchAnswer(request, { divergingEpoch });
     const records = log.bytesFrom(fetchOffset);
-    if (records.length === 0 && this.#rounds % heldRounds !== 0) return silence;
+    if (records.length === 0 && this.#rounds % heldRounds !== 0) return noAnswer;
     return this.fetchAnswer(request, { highWatermark, records });
   }
 }

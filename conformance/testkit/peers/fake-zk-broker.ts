@@ -20,7 +20,7 @@ import type { Awaited } from '../../driver/waits.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { sorted } from '../cluster/replicas.ts';
+import { sortedIds } from '../cluster/replicas.ts';
 import { isApi, whileServing } from './own-requests.ts';
 
 type Surroundings = Pick<CaseContext, 'client' | 'cluster'>;
@@ -28,11 +28,11 @@ type Surroundings = Pick<CaseContext, 'client' | 'cluster'>;
 type Condition = (requests: readonly NodeRequest[]) => boolean;
 
 /** Gives a request no answer. */
-export const silence = Symbol('silence');
+export const noAnswer = Symbol('silence');
 /** Closes the connection instead of answering. */
-export const hangUp = Symbol('hang up');
+export const closeConnection = Symbol('hang up');
 
-type Answer = Tree | typeof silence | typeof hangUp;
+type Answer = Tree | typeof noAnswer | typeof closeConnection;
 
 /**
  * A fake broker for ZooKeeper mode. It registers in ZooKeeper, and records and answers the requests of the
@@ -58,7 +58,7 @@ export class FakeZkBroker {
   readonly fetches: NodeRequest[] = [];
   /** A request that has no answer yet. */
   waiting: NodeRequest | undefined;
-  answerTo: (request: NodeRequest) => Answer = goodAnswer;
+  answerTo: (request: NodeRequest) => Answer = acceptingAnswer;
 
   private constructor(id: number, zookeeper: ZooKeeper, client: Client, listener: Listener) {
     this.id = id;
@@ -150,10 +150,10 @@ export class FakeZkBroker {
   }
 
   /** Answers a request, leaves it waiting, or closes its connection. */
-  async answer(request: NodeRequest, answer: Answer = goodAnswer(request)): Promise<void> {
-    this.waiting = answer === silence ? request : undefined;
-    if (answer === hangUp) await this.#listener.hangUp(request);
-    else if (answer !== silence) await this.#listener.answer(request, answer);
+  async answer(request: NodeRequest, answer: Answer = acceptingAnswer(request)): Promise<void> {
+    this.waiting = answer === noAnswer ? request : undefined;
+    if (answer === closeConnection) await this.#listener.hangUp(request);
+    else if (answer !== noAnswer) await this.#listener.answer(request, answer);
   }
 
   /** Ends its session, and so its registration. */
@@ -173,24 +173,29 @@ export type ControlPartition = Partial<
 > & { readonly topic: string; readonly topicId: string; readonly partitionIndex: number };
 
 /** Lists the partitions in a request of the controller, each with its topic. */
-export const partitionsOf = ({ body }: Pick<NodeRequest, 'body'>): readonly ControlPartition[] =>
+export const requestedPartitions = ({ body }: Pick<NodeRequest, 'body'>): readonly ControlPartition[] =>
   ((body as LeaderAndIsrRequest).topicStates ?? []).flatMap(
     ({ topicName: topic, topicId = '', partitionStates }) =>
       partitionStates.map((partition) => ({ ...partition, topic, topicId })),
   );
 
 /** The sorted indexes of the partitions of one topic in a request. */
-export const indexesOf = (request: NodeRequest | undefined, topic: string): number[] =>
-  sorted(
-    partitionsOf(request ?? { body: {} }).flatMap((row) => (row.topic === topic ? [row.partitionIndex] : [])),
+export const requestedIndexes = (request: NodeRequest | undefined, topic: string): number[] =>
+  sortedIds(
+    requestedPartitions(request ?? { body: {} }).flatMap((row) =>
+      row.topic === topic ? [row.partitionIndex] : [],
+    ),
   );
 
 /** The sorted ids of the live brokers in UpdateMetadata. */
 export const liveBrokersOf = ({ body }: NodeRequest): number[] =>
-  sorted((body as UpdateMetadataRequest).liveBrokers.map(({ id }) => id));
+  sortedIds((body as UpdateMetadataRequest).liveBrokers.map(({ id }) => id));
 
 /** The answer of a broker that accepts the request. `errorCode` is that of each partition. */
-export function goodAnswer({ api, body }: Pick<NodeRequest, 'api' | 'body'>, errorCode: number = NONE): Tree {
+export function acceptingAnswer(
+  { api, body }: Pick<NodeRequest, 'api' | 'body'>,
+  errorCode: number = NONE,
+): Tree {
   const topics = (body as LeaderAndIsrRequest).topicStates ?? [];
   const result = ({ partitionIndex }: { readonly partitionIndex: number }): Tree => ({
     partitionIndex,

@@ -7,12 +7,12 @@ import type { CaseContext } from '../../case.ts';
 import type { Client, NodeRequest } from '../../driver/client/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { untilListed } from '../cluster/replicas.ts';
-import { storedPartition } from '../cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from './fake-zk-broker.ts';
+import { readStateZnode } from '../cluster/zk-topics.ts';
+import { FakeZkBroker, requestedPartitions } from './fake-zk-broker.ts';
 import { isApi } from './own-requests.ts';
 
 /** Registers a broker, and waits until Metadata lists it. */
-export async function joined(
+export async function joinFakeBroker(
   context: Pick<CaseContext, 'client' | 'cluster'>,
   id: number,
   rack?: string | null,
@@ -35,7 +35,7 @@ export async function errorOfProposal(
   topic: string,
   isr: readonly number[],
 ): Promise<number | undefined> {
-  const state = await storedPartition(leader.zookeeper, topic);
+  const state = await readStateZnode(leader.zookeeper, topic);
   const partition = {
     partitionIndex: 0,
     leaderEpoch: state?.leaderEpoch ?? -1,
@@ -53,7 +53,7 @@ export async function errorOfProposal(
 }
 
 /** Whether the broker gets StopReplica for the topic with this `delete_partition`. */
-export async function isStopped(
+export async function getsStopReplica(
   fake: FakeZkBroker,
   topic: string,
   deletePartition: boolean,
@@ -61,13 +61,13 @@ export async function isStopped(
   const isSeen = (requests: readonly NodeRequest[]): boolean =>
     requests
       .filter(isApi('StopReplica'))
-      .flatMap(partitionsOf)
+      .flatMap(requestedPartitions)
       .some((row) => row.topic === topic && row.deletePartition === deletePartition);
   return isSeen(await fake.eventually(isSeen));
 }
 
 /** Whether the znode of the topic disappears while these brokers answer the controller. */
-export async function isDeleted(
+export async function isTopicZnodeDeleted(
   client: Client,
   fakes: readonly FakeZkBroker[],
   topic: string,

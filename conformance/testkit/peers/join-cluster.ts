@@ -2,7 +2,7 @@
 import type { CaseContext } from '../../case.ts';
 import type { Listener } from '../../driver/client/client.ts';
 import { untilListed } from '../cluster/replicas.ts';
-import { FakeBroker, unusedId } from './fake-broker.ts';
+import { FakeBroker, unusedBrokerId } from './fake-broker.ts';
 import { FakeZkBroker } from './fake-zk-broker.ts';
 
 export interface JoinedBroker {
@@ -22,7 +22,7 @@ export async function joinCluster(
   context: CaseContext,
   { listener, rack }: { readonly listener?: Listener; readonly rack?: string } = {},
 ): Promise<JoinedBroker> {
-  const id = unusedId(context);
+  const id = unusedBrokerId(context);
   const place = rack === undefined ? {} : { rack };
   if (context.cluster.zookeeper === undefined) {
     const broker = await FakeBroker.open(context, id, listener);

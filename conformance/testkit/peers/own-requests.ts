@@ -27,7 +27,10 @@ export const whileServing = (serve: () => Promise<unknown>, timeoutMs = 60_000):
  * The new requests that name only these topics, which are given by name and by id. A follower keeps sending
  * to the port of a fake leader whose case has ended, and a later case may get the same port.
  */
-export async function takeOwn(listener: Listener, topics: readonly unknown[]): Promise<NodeRequest[]> {
+export async function takeRequestsAbout(
+  listener: Listener,
+  topics: readonly unknown[],
+): Promise<NodeRequest[]> {
   const isOwn = ({ topicId, topic, name }: Tree): boolean =>
     [topicId, topic, name].some((each) => topics.includes(each));
   return (await listener.take()).filter(({ body }) => ((body.topics ?? []) as readonly Tree[]).every(isOwn));

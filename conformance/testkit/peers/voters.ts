@@ -3,11 +3,11 @@
 import type { CaseContext } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ControllerConnection, type Quorum, untilLed } from '../cluster/controllers.ts';
+import { ControllerConnection, type Quorum, untilQuorumLeader } from '../cluster/controllers.ts';
 import { FakeVoter } from './fake-voter.ts';
 
 /** The timeouts of a quorum that a busy machine must not disturb. */
-export const patient = {
+export const longQuorumTimeouts = {
   'controller.quorum.fetch.timeout.ms': '20000',
   'controller.quorum.request.timeout.ms': '10000',
 };
@@ -19,7 +19,11 @@ export const followersOf = (
 ): [number, number] => cluster.controllers.filter((id) => id !== leader) as [number, number];
 
 /** Makes a fake with the id of another voter, and connects it to the leader or to the first follower. */
-export async function voterAt(context: CaseContext, quorum: Quorum, isLeader: boolean): Promise<FakeVoter> {
+export async function connectFakeVoter(
+  context: CaseContext,
+  quorum: Quorum,
+  isLeader: boolean,
+): Promise<FakeVoter> {
   const [first, second] = followersOf(context, quorum);
   return await FakeVoter.open(context, { id: second, node: isLeader ? quorum.leader : first });
 }
@@ -33,7 +37,7 @@ export async function epochAt(context: CaseContext, node: number): Promise<unkno
 /** Waits until the quorum's log grows no more: all controllers have registered, and have all records. */
 export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   const { client, cluster } = context;
-  const { leader } = await untilLed(context);
+  const { leader } = await untilQuorumLeader(context);
   const controller = await ControllerConnection.open(context, leader);
   const body = { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false };
   if (controller.version('DescribeCluster') > 0)
@@ -45,14 +49,14 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   await controller.close();
   return await client.waitFor(
     preparation('voters that have all records'),
-    async () => await untilLed(context),
+    async () => await untilQuorumLeader(context),
     ({ voters, highWatermark }) => [...voters.values()].every((end) => end === highWatermark),
   );
 }
 
 /** Returns the quorum in epoch 2 or later, so that it has earlier epochs. It may cause an election. */
 export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
-  const quorum = await untilLed(context);
+  const quorum = await untilQuorumLeader(context);
   return quorum.epoch > 1 ? quorum : await afterEmptyEpoch(context, quorum);
 }
 
@@ -61,7 +65,7 @@ export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> 
  * epoch. Returns the quorum after the election that follows.
  */
 export async function afterEmptyEpoch(context: CaseContext, quorum: Quorum): Promise<Quorum> {
-  const voter = await voterAt(context, quorum, true);
+  const voter = await connectFakeVoter(context, quorum, true);
   await voter.vote({ replicaEpoch: quorum.epoch + 1 });
-  return await untilLed(context);
+  return await untilQuorumLeader(context);
 }

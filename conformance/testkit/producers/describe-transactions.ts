@@ -2,14 +2,14 @@
 import type { Client } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { sorted } from '../cluster/replicas.ts';
+import { sortedIds } from '../cluster/replicas.ts';
 
 /** Describes a transactional id, with its partitions as sorted texts such as `orders-0`. */
 export async function describeTransaction(client: Client, transactionalId: string): Promise<Tree> {
   const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
   const { topics, ...row } = asList(answer.transactionStates)[0] ?? {};
   const partitions = asList(topics).flatMap(({ topic, partitions: numbers }) =>
-    sorted(numbers ?? []).map((number) => `${topic}-${number}`),
+    sortedIds(numbers ?? []).map((number) => `${topic}-${number}`),
   );
   return { ...row, partitions: partitions.sort() };
 }

@@ -19,7 +19,7 @@ export const verificationOff = { 'transaction.partition.verification.enable': 'f
 /** The lowest version of WriteTxnMarkers that the cases of this suite need. */
 export const markersApi = { WriteTxnMarkers: 0, InitProducerId: 0 };
 /** The last version of Produce in which clients add partitions to transactions themselves. */
-export const lastUnadded = 11;
+export const lastVersionWithAddPartitions = 11;
 
 export interface Marker {
   readonly producerId: bigint;
@@ -105,7 +105,7 @@ export class Txn {
 
   /** Sends a batch with this base sequence; the case checks the response. */
   async send(sequence: number, options: BatchOptions = {}): Promise<ProduceResult> {
-    const { version = this.#context.client.version('Produce', lastUnadded) } = options;
+    const { version = this.#context.client.version('Produce', lastVersionWithAddPartitions) } = options;
     return await this.#producer.send(sequence, { transactional: true, ...options, version });
   }
 
@@ -147,7 +147,7 @@ export interface Ends {
 }
 
 /** Reads the latest offsets, the high watermark and the last stable offset of partition 0. */
-export async function endsOf(
+export async function readEndOffsets(
   { client, canCheck }: CaseContext,
   topic: string,
   version?: number,

@@ -4,8 +4,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { RequestOf } from '../../wire/messages.ts';
-import { untilDone } from '../cluster/retries.ts';
-import { offsetsOf } from '../groups/commits.ts';
+import { untilSucceeded } from '../cluster/retries.ts';
+import { topicsToCommit } from '../groups/commits.ts';
 import type { TransactionalProducer } from './transactional-producer.ts';
 
 export const groupOffsetApis = { AddOffsetsToTxn: 0, TxnOffsetCommit: 3, OffsetFetch: 7 };
@@ -24,18 +24,22 @@ export async function tryCommitOffset(
   producer: TransactionalProducer,
   { groupId, topic, offset, member }: GroupOffset,
 ): Promise<{ readonly errorCode: number }> {
-  await untilDone(
+  await untilSucceeded(
     client,
     'AddOffsetsToTxn',
     async () => await client.call(...producer.addOffsetsRequest(groupId)),
   );
-  const request = producer.commitOffsetsRequest({ groupId, ...member, topics: offsetsOf(topic, 0, offset) });
+  const request = producer.commitOffsetsRequest({
+    groupId,
+    ...member,
+    topics: topicsToCommit(topic, 0, offset),
+  });
   return { errorCode: errorCodeOf('TxnOffsetCommit', await client.call(...request)) };
 }
 
 /** Commits an offset that the case needs in a transaction, and repeats that until it is accepted. */
 export async function commitOffset(...asked: Parameters<typeof tryCommitOffset>): Promise<void> {
-  await untilDone(asked[0], 'TxnOffsetCommit', async () => await tryCommitOffset(...asked));
+  await untilSucceeded(asked[0], 'TxnOffsetCommit', async () => await tryCommitOffset(...asked));
 }
 
 /**

@@ -16,7 +16,7 @@ import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
-import { untilDone } from '../cluster/retries.ts';
+import { untilSucceeded } from '../cluster/retries.ts';
 import { wallClock } from '../records/appends.ts';
 import { batchFor, records } from '../records/batches.ts';
 import type { ProducerId } from './idempotent-producer.ts';
@@ -25,7 +25,7 @@ import type { ProducerId } from './idempotent-producer.ts';
  * The last versions in which clients add partitions to a transaction themselves and keep their epoch
  * (KIP-890).
  */
-export const classic = {
+export const versionsBeforeKip890 = {
   InitProducerId: 5,
   AddPartitionsToTxn: 3,
   Produce: 11,
@@ -34,7 +34,7 @@ export const classic = {
   EndTxn: 4,
 } as const;
 
-type TransactionApi = keyof typeof classic;
+type TransactionApi = keyof typeof versionsBeforeKip890;
 type Partitions = readonly (readonly [topic: string, partition: number])[];
 type Offsets = NonNullable<RequestOf<'TxnOffsetCommit'>['topics']>;
 
@@ -42,13 +42,13 @@ type Offsets = NonNullable<RequestOf<'TxnOffsetCommit'>['topics']>;
 export interface TransactionOptions {
   /** transaction.timeout.ms, by default one minute. */
   readonly timeoutMs?: number;
-  /** The highest versions to use, by default those of `classic`. */
+  /** The highest versions to use, by default those of `versionsBeforeKip890`. */
   readonly versions?: Readonly<Partial<Record<TransactionApi, number>>>;
   /** Takes the requests for the transaction coordinator. Without it the client finds the coordinator. */
   readonly connection?: Connection;
   /** Sends each request, in place of `connection` and the client. */
   readonly send?: <Name extends Api>(request: Request<Name>) => Promise<ResponseOf<Name>>;
-  /** Returns the result of a successful attempt, or throws. By default `untilDone`. */
+  /** Returns the result of a successful attempt, or throws. By default `untilSucceeded`. */
   readonly retry?: <Result extends { readonly errorCode: number }>(
     api: TransactionApi,
     attempt: () => Promise<Result>,
@@ -282,12 +282,12 @@ export class TransactionalProducer implements ProducerId {
   /** Commits or aborts. The coordinator may respond before it has written the markers. */
   async end(committed: boolean, version = this.#version('EndTxn')): Promise<void> {
     const result = await this.#retry('EndTxn', async () => await this.tryEnd(committed, version));
-    if (version > classic.EndTxn) this.take(result);
+    if (version > versionsBeforeKip890.EndTxn) this.take(result);
   }
 
   /**
-   * Commits or aborts, and waits for the markers: until then a repeated EndTxn of a `classic` version gets
-   * CONCURRENT_TRANSACTIONS.
+   * Commits or aborts, and waits for the markers: until then a repeated EndTxn of a `versionsBeforeKip890`
+   * version gets CONCURRENT_TRANSACTIONS.
    */
   async finish(committed: boolean): Promise<void> {
     await this.end(committed);
@@ -307,7 +307,7 @@ export class TransactionalProducer implements ProducerId {
 
   /** Returns the version in which this producer sends the API. */
   #version(api: TransactionApi): number {
-    return this.#client.version(api, this.#options.versions?.[api] ?? classic[api]);
+    return this.#client.version(api, this.#options.versions?.[api] ?? versionsBeforeKip890[api]);
   }
 
   /** Sends a request with `options.send`, or else on the coordinator's connection or through the client. */
@@ -329,5 +329,5 @@ export class TransactionalProducer implements ProducerId {
   }
 
   readonly #retry: NonNullable<TransactionOptions['retry']> = async (api, attempt) =>
-    await (this.#options.retry?.(api, attempt) ?? untilDone(this.#client, api, attempt));
+    await (this.#options.retry?.(api, attempt) ?? untilSucceeded(this.#client, api, attempt));
 }

@@ -8,8 +8,8 @@ import { INVALID_TRANSACTION_TIMEOUT, NONE } from '../../../spec/protocol/genera
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { transactionErrors } from '../../driver/client/retriable-errors.ts';
-import { mustSucceed, untilDone } from '../cluster/retries.ts';
-import { classic, TransactionalProducer } from './transactional-producer.ts';
+import { mustSucceed, untilSucceeded } from '../cluster/retries.ts';
+import { TransactionalProducer, versionsBeforeKip890 } from './transactional-producer.ts';
 
 /** The APIs that a transactional producer needs, for `apis` of a case. */
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
@@ -29,7 +29,7 @@ export const fixedCoordinator = {
 };
 
 /** Repeats a request until its error is not retriable, and returns that answer for the case to check. */
-export const settled = async <Answer extends { readonly errorCode: number }>(
+export const retryUntilFinal = async <Answer extends { readonly errorCode: number }>(
   client: Client,
   ask: () => Promise<Answer>,
 ): Promise<Answer> => await client.eventually(ask, ({ errorCode }) => !transactionErrors.has(errorCode));
@@ -37,7 +37,7 @@ export const settled = async <Answer extends { readonly errorCode: number }>(
 /** The coordinator of a transactional id, once there is one. */
 export async function findCoordinator(client: Client, transactionalId: string): Promise<number> {
   const version = client.version('FindCoordinator', 3);
-  const found = await untilDone(client, 'FindCoordinator for a transactional id', async () => {
+  const found = await untilSucceeded(client, 'FindCoordinator for a transactional id', async () => {
     const { errorCode, nodeId } = await client.call('FindCoordinator', version, {
       key: transactionalId,
       keyType: 1,
@@ -51,11 +51,11 @@ export async function findCoordinator(client: Client, transactionalId: string): 
  * The error code of EndTxn once it is not retriable, for cases in which a transaction that never ends is the
  * violation.
  */
-export const endedWith = async (
+export const finalErrorOfEndTxn = async (
   client: Client,
   producer: TransactionalProducer,
   committed: boolean,
-): Promise<number> => (await settled(client, async () => await producer.tryEnd(committed))).errorCode;
+): Promise<number> => (await retryUntilFinal(client, async () => await producer.tryEnd(committed))).errorCode;
 
 /**
  * Makes a producer with a new transactional id, and connects it to its coordinator. It has no producer id
@@ -95,7 +95,7 @@ export async function openProducer(...asked: Parameters<typeof newProducer>): Pr
 export async function beginExpiringTransaction(
   context: CaseContext,
   topic: string,
-  version: number = context.client.version('Produce', classic.Produce),
+  version: number = context.client.version('Produce', versionsBeforeKip890.Produce),
 ): Promise<TransactionalProducer> {
   const { client } = context;
   for (let attempt = 0; ; attempt++) {
@@ -103,7 +103,7 @@ export async function beginExpiringTransaction(
     const producer = await openProducer(context, { name: `expiring${attempt}`, timeoutMs });
     const expiryMs = (await client.now()).monotonicMs + timeoutMs;
 
-    if (version <= classic.Produce) await producer.add(topic);
+    if (version <= versionsBeforeKip890.Produce) await producer.add(topic);
     const { errorCode } = await client.within(
       30_000,
       async () => await producer.tryWrite(topic, 'too late ', { version }),
@@ -128,7 +128,7 @@ export async function openPatientProducer(
   name = 'producer',
 ): Promise<TransactionalProducer | undefined> {
   const producer = await newProducer(context, { name, timeoutMs: longTransactionMs });
-  const result = await untilDone(context.client, 'InitProducerId', async () => {
+  const result = await untilSucceeded(context.client, 'InitProducerId', async () => {
     const answer = await producer.tryInit();
     return answer.errorCode === INVALID_TRANSACTION_TIMEOUT ? { errorCode: NONE } : answer;
   });

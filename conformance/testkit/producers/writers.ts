@@ -12,9 +12,9 @@ import type { CaseContext } from '../../case.ts';
 import type { ProduceResult } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import type { ParsedBatch, RecordSpec } from '../../wire/batch.ts';
-import { endOffset, wallClock } from '../records/appends.ts';
+import { readEndOffset, wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
-import { type Ends, endsOf } from './markers.ts';
+import { type Ends, readEndOffsets } from './markers.ts';
 import type { TransactionalProducer } from './transactional-producer.ts';
 import { openProducer } from './transactions.ts';
 
@@ -107,7 +107,7 @@ export class TxnWriter {
     committed: boolean,
   ): Promise<{ readonly baseOffset: bigint; readonly marker: ParsedBatch | undefined }> {
     const { client } = this.#context;
-    const from = await endOffset(client, this.#topic);
+    const from = await readEndOffset(client, this.#topic);
     await this.askToEnd(committed);
     const isMarker = ({ control, producerId }: ParsedBatch): boolean => control && producerId === this.id;
     const [marker] = await client.waitOrReport(
@@ -116,7 +116,7 @@ export class TxnWriter {
       ({ length }) => length > 0,
       { meaning: { consequence: 'stall' } },
     );
-    return { baseOffset: marker?.baseOffset ?? (await endOffset(client, this.#topic)) - 1n, marker };
+    return { baseOffset: marker?.baseOffset ?? (await readEndOffset(client, this.#topic)) - 1n, marker };
   }
 }
 
@@ -137,7 +137,7 @@ export async function endsOnceStable(
 ): Promise<Ends> {
   return await context.client.within(
     stableWithinMs,
-    async () => await endsOf(context, topic, version),
+    async () => await readEndOffsets(context, topic, version),
     (ends) => ends.lastStableOffset >= stable && ends.latestCommitted >= stable,
     { intervalMs: 50 },
   );

@@ -9,7 +9,7 @@ import type { Client, ProduceResult } from '../../driver/client/client.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 
 /** The log end offset, which is the high watermark with one replica. */
-export async function endOffset(client: Client, topic: string, partition = 0): Promise<bigint> {
+export async function readEndOffset(client: Client, topic: string, partition = 0): Promise<bigint> {
   return await client.endOffset(topic, partition);
 }
 
@@ -37,7 +37,7 @@ export async function expectRefused(
   bytes: Uint8Array,
   { what, partition = 0, ...options }: Attempt,
 ): Promise<ProduceResult> {
-  const before = await endOffset(client, topic, partition);
+  const before = await readEndOffset(client, topic, partition);
   const response = client.produce(topic, partition, bytes, options);
   // If no correct client sends this request, a missing response fails only this requirement. A correct client
   // relies on the other refusals, for example after it was fenced.
@@ -45,7 +45,7 @@ export async function expectRefused(
   const isInvalid = trigger === 'invalid' || level !== 'MUST';
   const result = await (isInvalid ? invalidRequest(id, 'Produce', response) : response);
   expect(id, result.errorCode, `error code for ${what}`, 'error').notEquals(NONE);
-  expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`, 'records').equals(
+  expect(id, await readEndOffset(client, topic, partition), `log end offset after ${what}`, 'records').equals(
     before,
   );
   evidence('refused');
@@ -60,7 +60,7 @@ export async function expectAppended(
   bytes: Uint8Array,
   { what, partition = 0, ...options }: Attempt,
 ): Promise<ProduceResult> {
-  const before = await endOffset(client, topic, partition);
+  const before = await readEndOffset(client, topic, partition);
   const result = await client.produce(topic, partition, bytes, options);
   expect(id, result.errorCode, `error code for ${what}`).isError('NONE');
   expect(id, result.baseOffset, `base offset of ${what}`).equals(before);

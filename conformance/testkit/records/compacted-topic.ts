@@ -14,7 +14,7 @@ import type { Client, TopicOptions } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { labelOf } from '../../wire/labels.ts';
-import { patienceFor } from '../cluster/patience.ts';
+import { backgroundTimeoutMs } from '../cluster/background-timeout.ts';
 import { runsWith } from '../variants/with-topic-settings.ts';
 import { wallClock } from './appends.ts';
 import { batch, type Content, contents } from './batches.ts';
@@ -220,9 +220,9 @@ export class CompactedTopic {
     const { client, cluster } = this.#context;
     return client.eventually(
       () => this.read(),
-      (batches) => isDone(dataOf(batches)),
+      (batches) => isDone(dataRecords(batches)),
       {
-        timeoutMs: patienceFor(cluster.waits.compactionMs),
+        timeoutMs: backgroundTimeoutMs(cluster.waits.compactionMs),
         intervalMs: (pauses) => pauseMs(client.clock, pauses),
       },
     );
@@ -237,7 +237,7 @@ export class CompactedTopic {
     const batches = await this.readUntil(
       (found) => found.length + earlyTombstones(survivors, found).length <= survivors.length,
     );
-    return { batches, records: dataOf(batches) };
+    return { batches, records: dataRecords(batches) };
   }
 
   /**
@@ -278,7 +278,7 @@ export class CompactedTopic {
   /** Expects the last value of every key, and all records unchanged and in order. */
   expectWhole(batches: readonly ParsedBatch[], what: string, gone: ReadonlySet<string> = new Set()): void {
     const { expect } = this.#context;
-    const found = dataOf(batches);
+    const found = dataRecords(batches);
     const byOffset = new Map(this.sent.map((record) => [record.offset, record]));
     expect('CMP-002', found, `records ${what}, against what was sent`).equals(
       found.map(({ offset }) => byOffset.get(offset)),
@@ -310,13 +310,13 @@ export class CompactedTopic {
     const early = earlyTombstones(wanted, found);
     if (early.length > 0)
       this.#context.expect
-        .undeclared('CMP-004', early, removedEarly, { consequence: 'records', api: 'Fetch' })
+        .undeclared('CMP-004', early, earlyTombstonesLabel, { consequence: 'records', api: 'Fetch' })
         .equals([]);
     return early;
   }
 }
 
-export const removedEarly = 'the offsets of tombstones that were removed before delete.retention.ms';
+export const earlyTombstonesLabel = 'the offsets of tombstones that were removed before delete.retention.ms';
 
 /**
  * Returns the offsets of the wanted records that the log lacks, if all of them are tombstones. A key that has
@@ -332,11 +332,11 @@ export function earlyTombstones(wanted: readonly Content[], found: readonly Cont
 }
 
 /** The records of data batches. */
-export const dataOf = (batches: readonly ParsedBatch[]): Content[] =>
+export const dataRecords = (batches: readonly ParsedBatch[]): Content[] =>
   contents(batches.filter(({ control }) => !control));
 
 export const recordOffsets = (batches: readonly ParsedBatch[]): bigint[] =>
-  dataOf(batches).map(({ offset }) => offset);
+  dataRecords(batches).map(({ offset }) => offset);
 
 /** `count` rows with the keys `<prefix>0` … in turn, and different values of at least 40 characters. */
 export const keyedRows = (count: number, keys: number, generation: number | string, prefix = 'k'): Row[] =>

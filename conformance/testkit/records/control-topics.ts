@@ -8,10 +8,10 @@
 import type { CaseContext } from '../../case.ts';
 import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { endAfterTimeout, promised } from '../../driver/waits.ts';
-import { patienceFor } from '../cluster/patience.ts';
+import { backgroundTimeoutMs } from '../cluster/background-timeout.ts';
 import { wallClock } from './appends.ts';
 import { batch, contents } from './batches.ts';
-import { dayMs, earliest } from './retention.ts';
+import { dayMs, earliestOffset } from './retention.ts';
 import { segmentSetting } from './segments.ts';
 
 const smallSegmentBytes = 600;
@@ -32,7 +32,7 @@ type Work = keyof typeof kinds;
  * Ends the case with a violation if the subject never compacts or never applies retention. A control topic
  * shows that, once.
  */
-export async function requireWork(context: CaseContext, work: Work): Promise<void> {
+export async function requireBackgroundWork(context: CaseContext, work: Work): Promise<void> {
   const { preconditions } = context.client;
   if (preconditions.learnt[work] === undefined) await learnWork(context, work);
   if (!preconditions.learnt[work])
@@ -54,7 +54,7 @@ async function learnWork(context: CaseContext, work: Work): Promise<void> {
     return client.preconditions.learn({ [work]: true });
   const large = await controlTopic(context, work, regularSegmentBytes);
   const either = async (): Promise<boolean> => (await small?.()) || (await large());
-  const isDone = await client.within(patienceFor(cluster.waits[`${work}Ms`]), either, Boolean, {
+  const isDone = await client.within(backgroundTimeoutMs(cluster.waits[`${work}Ms`]), either, Boolean, {
     intervalMs: 1_000,
   });
   client.preconditions.learn({ [work]: isDone });
@@ -85,7 +85,7 @@ async function controlTopic(
   }
   await client.store(topic, 0, batch([{ key: 'k', value: '', timestamp: now }]));
   return async () => {
-    if ((await earliest(context, topic)) > 0n) return true;
+    if ((await earliestOffset(context, topic)) > 0n) return true;
     const { batches } = await client.fetch(topic, 0, 0n, { partitionMaxBytes: 20_000 });
     return batches.length > 0 && contents(batches)[0]?.offset !== 0n;
   };

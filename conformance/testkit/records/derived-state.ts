@@ -10,7 +10,7 @@ import { independently } from '../cluster/independent-steps.ts';
 import { readCommitted } from '../producers/markers.ts';
 import { logStartOf } from './fetches.ts';
 import { endOfEpoch } from './list-offsets.ts';
-import { endOf, type Log, replayed } from './log-scripts.ts';
+import { endOffsetAfter, type Log, replayLog } from './log-scripts.ts';
 
 export interface Replica {
   readonly topic: string;
@@ -26,30 +26,30 @@ export interface Replica {
  * Checks the batches, offsets, producers and transactions of a replica, which leaders and followers have
  * alike. All records must be committed.
  */
-export async function expectReplica(
+export async function expectReplicaState(
   context: CaseContext,
   id: RequirementId,
   replica: Replica,
 ): Promise<void> {
   const { client, expect } = context;
   const { topic, log, what, connection, logStartOffset = 0n } = replica;
-  const { producers, aborted } = replayed(log);
+  const { producers, aborted } = replayLog(log);
   const open = [...producers.values()]
     .map((one) => one.firstOffsetOfTransaction)
     .filter((first) => first >= 0n);
-  const firstUndecided = open.reduce((first, one) => (one < first ? one : first), endOf(log));
+  const firstUndecided = open.reduce((first, one) => (one < first ? one : first), endOffsetAfter(log));
   const stable = firstUndecided < logStartOffset ? logStartOffset : firstUndecided;
   await independently(context, async () => {
-    const ends = await client.fetch(topic, 0, endOf(log), { connection, maxWaitMs: 0 });
+    const ends = await client.fetch(topic, 0, endOffsetAfter(log), { connection, maxWaitMs: 0 });
     const start =
       ends.logStartOffset === -1n
-        ? await logStartOf(client, topic, endOf(log), { connection })
+        ? await logStartOf(client, topic, endOffsetAfter(log), { connection })
         : ends.logStartOffset;
     expect(
       id,
       [start, ends.lastStableOffset, ends.highWatermark],
       `log start offset, last stable offset and high watermark ${what}`,
-    ).equals([logStartOffset, stable, endOf(log)]);
+    ).equals([logStartOffset, stable, endOffsetAfter(log)]);
   });
 
   await context.eachExample(
@@ -105,7 +105,7 @@ export async function expectProducers(
       one.currentTxnStartOffset,
     ].join(' '),
   );
-  const wanted = [...replayed(log).producers].map(([producerId, one]) =>
+  const wanted = [...replayLog(log).producers].map(([producerId, one]) =>
     [
       producerId,
       one.epoch,
@@ -123,13 +123,17 @@ export async function expectProducers(
 }
 
 /**
- * Checks a leader like `expectReplica`, and also that it finds records by their times, and the ends of its
+ * Checks a leader like `expectReplicaState`, and also that it finds records by their times, and the ends of its
  * epochs.
  */
-export async function expectLeader(context: CaseContext, id: RequirementId, replica: Replica): Promise<void> {
+export async function expectLeaderState(
+  context: CaseContext,
+  id: RequirementId,
+  replica: Replica,
+): Promise<void> {
   const { client, expect } = context;
   const { topic, log, what, logStartOffset = 0n } = replica;
-  await expectReplica(context, id, replica);
+  await expectReplicaState(context, id, replica);
   const records = log.flatMap((one) =>
     one.records.map(({ offset, timestamp }) => ({
       offset,
@@ -158,7 +162,7 @@ export async function expectLeader(context: CaseContext, id: RequirementId, repl
       topic,
       leaderEpoch,
     });
-    const wanted = kept.find((record) => record.leaderEpoch > leaderEpoch)?.offset ?? endOf(log);
+    const wanted = kept.find((record) => record.leaderEpoch > leaderEpoch)?.offset ?? endOffsetAfter(log);
     expect(id, endOffset, `end of leader epoch ${leaderEpoch} ${what}`).equals(wanted);
   });
 }

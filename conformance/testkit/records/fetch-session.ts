@@ -2,7 +2,7 @@
  * A client's side of a fetch session: sends its id and epoch with each Fetch, and reads the response by
  * partition.
  *
- * Shape   `openSession` ends the case as untestable if the broker creates no sessions.
+ * Shape   `openFetchSession` ends the case as untestable if the broker creates no sessions.
  * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says
  *         so.
  */
@@ -88,7 +88,7 @@ export async function sessionBody(
 }
 
 /** Sends one Fetch with this session and epoch. */
-export async function fetchWith(
+export async function fetchInSession(
   client: Client,
   session: SessionEpoch,
   request: SessionRequest,
@@ -100,11 +100,11 @@ export async function fetchWith(
     for (const { topic } of request.read ?? []) names.set(await client.topicId(topic), topic);
   }
   const body = await sessionBody(client, session, request);
-  return readResponse(await connection.call('Fetch', version, body), names);
+  return sessionResultOf(await connection.call('Fetch', version, body), names);
 }
 
 /** Reduces a Fetch response to its session id, its error and its partitions by name. */
-export function readResponse(
+export function sessionResultOf(
   body: FetchResponse,
   names: ReadonlyMap<string, string> = new Map(),
 ): SessionResponse {
@@ -147,25 +147,25 @@ export class ClientSession {
   async fetch(request: SessionRequest = {}, connection?: Requester): Promise<SessionResponse> {
     const { id, epoch } = this;
     const whole = { version: this.#version, ...request };
-    const response = await fetchWith(this.#client, { id, epoch }, whole, connection);
+    const response = await fetchInSession(this.#client, { id, epoch }, whole, connection);
     if (response.errorCode === NONE) this.epoch++;
     return response;
   }
 
   /** Frees the slot in the broker's cache. */
   async close(): Promise<void> {
-    await fetchWith(this.#client, { id: this.id, epoch: -1 }, { version: this.#version });
+    await fetchInSession(this.#client, { id: this.id, epoch: -1 }, { version: this.#version });
   }
 }
 
 /** Opens a fetch session with a full Fetch. The case is untestable if the broker creates none. */
-export async function openSession(
+export async function openFetchSession(
   client: Client,
   untestable: (reason: string) => never,
   request: SessionRequest,
 ): Promise<ClientSession> {
   const version = request.version ?? defaultVersion(client);
-  const opening = await fetchWith(client, { id: 0, epoch: 0 }, { ...request, version });
+  const opening = await fetchInSession(client, { id: 0, epoch: 0 }, { ...request, version });
   if (opening.errorCode !== NONE)
     untestable(`the first Fetch of a session returned ${errorText(opening.errorCode)}`);
   if (opening.sessionId === 0) untestable('the broker created no fetch session');

@@ -17,7 +17,7 @@ import { batch, records } from './batches.ts';
  * Produces `batches` batches of `recordsEach` records of about `valueBytes` bytes; returns the bytes as sent,
  * one batch each.
  */
-export async function fill(
+export async function fillPartition(
   client: Client,
   topic: string,
   shape: { batches: number; recordsEach: number; valueBytes?: number },
@@ -53,12 +53,12 @@ export async function fillUnevenly(client: Client, topic: string, batches: numbe
 }
 
 /** Returns the offsets of all records in a response. */
-export const offsetsOf = (result: Pick<FetchResult, 'batches'>): bigint[] =>
+export const offsetsInResponse = (result: Pick<FetchResult, 'batches'>): bigint[] =>
   result.batches.flatMap((one) => one.records.map((record) => record.offset));
 
 /** Returns the offsets of the records in one partition of a Fetch response. */
-export const offsetsIn = (row: Pick<FetchResponse.PartitionData, 'records'> | undefined): bigint[] =>
-  offsetsOf({ batches: row?.records ? parseBatches(row.records, { tolerant: true }) : [] });
+export const offsetsInPartition = (row: Pick<FetchResponse.PartitionData, 'records'> | undefined): bigint[] =>
+  offsetsInResponse({ batches: row?.records ? parseBatches(row.records, { tolerant: true }) : [] });
 
 /**
  * Where a consumer continues after a Fetch at `from` that begins with this batch, wherever the broker cuts
@@ -72,11 +72,11 @@ export const nextOffset = (result: FetchResult, from: bigint): bigint =>
   result.batches.length === 0 ? from : lastOffset(result.batches.at(-1)!) + 1n;
 
 /** The partitions in a Fetch response for one topic, by index. */
-export const partitionsOf = ({ responses }: FetchResponse): Map<number, FetchResponse.PartitionData> =>
+export const fetchedPartitions = ({ responses }: FetchResponse): Map<number, FetchResponse.PartitionData> =>
   new Map(responses.flatMap(({ partitions }) => partitions).map((row) => [row.partitionIndex, row]));
 
 /** A Fetch request for several partitions of one topic, in this order. */
-export function fetchMany(
+export function fetchRequestFor(
   version: number,
   topic: { readonly name: string; readonly id: string },
   partitions: readonly { index: number; offset: bigint; maxBytes?: number }[],

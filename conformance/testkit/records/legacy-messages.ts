@@ -1,8 +1,8 @@
 /**
  * Builds messages of format 0 and 1, as clients before 0.11 sent them, valid or with chosen errors.
  *
- * Shape   `message` is one message, `wrapper` a compressed message that contains others; a message set is
- *         their bytes in order.
+ * Shape   `encodeMessage` is one message, `wrapMessages` a compressed message that contains others; a message
+ *         set is their bytes in order.
  * Units   offsets and timestamps are bigint; a message of format 0 has no timestamp.
  * Source  KIP-31, KIP-32; KAFKA-3160 for the header checksum of LZ4 frames in format 0.
  */
@@ -25,12 +25,12 @@ export type Message = Omit<LegacyMessageSpec, 'magic'>;
 export const oldCodecs = ['gzip', 'snappy', 'lz4'] as const;
 
 /** Builds one message of format 0 or 1. */
-export const message = (magic: Format, spec: Message): Uint8Array =>
+export const encodeMessage = (magic: Format, spec: Message): Uint8Array =>
   buildLegacyMessage(labelledRecord({ magic, ...spec }));
 
 /** A message set. The offset of each message is its index, unless it has one. */
 export const messageSet = (magic: Format, specs: readonly Message[]): Uint8Array =>
-  joinBytes(specs.map((spec, at) => message(magic, { offset: BigInt(at), ...spec })));
+  joinBytes(specs.map((spec, at) => encodeMessage(magic, { offset: BigInt(at), ...spec })));
 
 export interface WrapperSpec {
   readonly offset?: bigint;
@@ -41,10 +41,15 @@ export interface WrapperSpec {
 }
 
 /** A wrapper that contains these bytes. */
-export function wrapped(magic: Format, codec: Codec, inner: Uint8Array, spec: WrapperSpec = {}): Uint8Array {
+export function wrapBytes(
+  magic: Format,
+  codec: Codec,
+  inner: Uint8Array,
+  spec: WrapperSpec = {},
+): Uint8Array {
   const packed = compress(codec, inner);
   const historical = magic === 0 && codec === 'lz4' && spec.rightChecksum !== true;
-  return message(magic, {
+  return encodeMessage(magic, {
     offset: spec.offset ?? 0n,
     attributes: codecNames.indexOf(codec),
     ...(spec.timestamp === undefined ? {} : { timestamp: spec.timestamp }),
@@ -54,7 +59,7 @@ export function wrapped(magic: Format, codec: Codec, inner: Uint8Array, spec: Wr
 }
 
 /** A wrapper that contains these messages. It has the offset of the last one and the largest timestamp. */
-export function wrapper(
+export function wrapMessages(
   magic: Format,
   codec: Codec,
   specs: readonly Message[],
@@ -62,7 +67,7 @@ export function wrapper(
 ): Uint8Array {
   const offset = BigInt(specs.length - 1);
   const said = { offset, timestamp: newestOf(specs), ...spec };
-  return wrapped(magic, codec, messageSet(magic, specs), said);
+  return wrapBytes(magic, codec, messageSet(magic, specs), said);
 }
 
 /** The largest timestamp, or −1 if no message has one. */
@@ -88,14 +93,14 @@ function withWrongChecksum(frame: Uint8Array): Uint8Array {
 }
 
 /** Three messages with an empty key, a null key and a null value. */
-export const three = (newest: bigint): Message[] => [
+export const threeMessages = (newest: bigint): Message[] => [
   { key: 'k', value: 'first', timestamp: newest - 20n },
   { key: '', value: null, timestamp: newest - 5n },
   { key: null, value: 'third', timestamp: newest - 10n },
 ];
 
 /** The records that a consumer must get for these messages, with offsets from `base` on. */
-export const seenOf = (magic: Format, specs: readonly Message[], base = 0n): Content[] =>
+export const recordsOfMessages = (magic: Format, specs: readonly Message[], base = 0n): Content[] =>
   specs.map(({ key = null, value = null, timestamp = -1n }, at) => ({
     offset: base + BigInt(at),
     timestamp: magic === 0 ? -1n : timestamp,
@@ -105,13 +110,13 @@ export const seenOf = (magic: Format, specs: readonly Message[], base = 0n): Con
   }));
 
 /** Returns the records as format 0 has them, without timestamps and headers. */
-export const timeless = (all: readonly Content[]): Content[] =>
+export const asFormat0 = (all: readonly Content[]): Content[] =>
   all.map((one) => ({ ...one, timestamp: -1n, headers: [] }));
 
 /**
  * All records and batches that an old consumer gets from an offset on, with as many Fetch requests as needed.
  */
-export async function fetchOld(
+export async function fetchAsOldConsumer(
   { client }: CaseContext,
   topic: string,
   version: number,

@@ -15,7 +15,7 @@ import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { unexpected, untestable } from '../../driver/endings.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, metadataUntil, topicNamed } from '../cluster/metadata.ts';
+import { metadataRequest, metadataUntil, topicNamed } from '../cluster/metadata.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { batch } from './batches.ts';
 
@@ -63,7 +63,7 @@ export interface Wanted {
  * Sends one request for all partitions and returns their results in the same order, or `undefined` for a
  * partition that the response lacks.
  */
-export async function listMany(
+export async function listOffsetsOfPartitions(
   client: Client,
   version: number,
   wanted: readonly Wanted[],
@@ -118,7 +118,7 @@ export async function leaderEpochOf(client: Client, topic: string): Promise<numb
   const partitionOf = (answer: MetadataResponse): Tree | undefined =>
     (topicNamed(answer, topic)?.partitions as readonly Tree[] | undefined)?.[0];
   const isLed = (answer: MetadataResponse): boolean => ((partitionOf(answer)?.leaderId ?? -1) as number) >= 0;
-  const answer = await metadataUntil(client, version, byName(version, [topic]), isLed);
+  const answer = await metadataUntil(client, version, metadataRequest(version, [topic]), isLed);
   return (partitionOf(answer)?.leaderEpoch ?? -1) as number;
 }
 
@@ -130,7 +130,7 @@ export async function knownLeaderEpochOf(client: Client, topic: string): Promise
 }
 
 /** A batch with one record for each of these timestamps, in this order. */
-export const timed = (timestamps: readonly bigint[], spec: BatchSpec = {}): Uint8Array =>
+export const batchWithTimestamps = (timestamps: readonly bigint[], spec: BatchSpec = {}): Uint8Array =>
   batch(
     timestamps.map((timestamp, index) => ({ key: 'k', value: `t${index}`, timestamp })),
     spec,
@@ -153,7 +153,7 @@ export function firstAtOrAfter(
  */
 async function isKnown(client: Client, topic: string): Promise<boolean> {
   const version = client.version('Metadata', 12);
-  const metadata = await client.call('Metadata', version, byName(version, [topic]));
+  const metadata = await client.call('Metadata', version, metadataRequest(version, [topic]));
   return topicNamed(metadata, topic)?.errorCode === NONE;
 }
 

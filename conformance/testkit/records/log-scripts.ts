@@ -14,7 +14,7 @@ import type { CaseContext } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { type EndedTransaction, ProducerTable } from '../../inspect/producers.ts';
 import { type BatchSpec, lastOffset, type ParsedBatch, parseBatches, specOf } from '../../wire/batch.ts';
-import { lastUnadded, writeMarkers } from '../producers/markers.ts';
+import { lastVersionWithAddPartitions, writeMarkers } from '../producers/markers.ts';
 import { wallClock } from './appends.ts';
 import { batch } from './batches.ts';
 
@@ -29,10 +29,10 @@ const firstSequence = 2 ** 31 - 3;
 export type Log = readonly ParsedBatch[];
 
 /** The log end offset after these batches. */
-export const endOf = (log: Log): bigint => (log.length === 0 ? 0n : lastOffset(log.at(-1)!) + 1n);
+export const endOffsetAfter = (log: Log): bigint => (log.length === 0 ? 0n : lastOffset(log.at(-1)!) + 1n);
 
 /** Replays a log, and returns the producers at its end and its aborted transactions. */
-export function replayed(log: Log): { producers: ProducerTable['states']; aborted: EndedTransaction[] } {
+export function replayLog(log: Log): { producers: ProducerTable['states']; aborted: EndedTransaction[] } {
   const table = new ProducerTable();
   const ended = log.flatMap((one) => table.add(one) ?? []);
   return { producers: table.states, aborted: ended.filter(({ isAborted }) => isAborted) };
@@ -44,7 +44,7 @@ interface Circumstances {
 }
 
 /** The log with the batches of the script behind it. */
-export function scripted(log: Log, script: string, circumstances: Circumstances): Log {
+export function withScript(log: Log, script: string, circumstances: Circumstances): Log {
   const whole = [...log];
   for (const word of script.split(' ')) whole.push(nextBatch(whole, word, circumstances));
   return whole;
@@ -54,10 +54,10 @@ export function scripted(log: Log, script: string, circumstances: Circumstances)
 function nextBatch(log: Log, word: string, { now, leaderEpoch }: Circumstances): ParsedBatch {
   const [letter = '', sign = ''] = word;
   const producerId = firstProducerId + BigInt(letter.charCodeAt(0));
-  const known = replayed(log).producers.get(producerId);
+  const known = replayLog(log).producers.get(producerId);
   const producerEpoch = (known?.epoch ?? 300) + (sign === '!' ? 1 : 0);
   const baseSequence = ((known?.lastSequence ?? (letter === 'i' ? firstSequence - 1 : -1)) + 1) % 2 ** 31;
-  const place = { baseOffset: endOf(log), partitionLeaderEpoch: leaderEpoch };
+  const place = { baseOffset: endOffsetAfter(log), partitionLeaderEpoch: leaderEpoch };
   const producer = { producerId, producerEpoch, transactional: letter !== 'i' };
   // Times run forward with repetitions and steps back, and ahead of the markers that a broker writes.
   const timestamp = now + 600_000n + BigInt(1_000 * (log.length - [0, 0, 1, 0, 3][log.length % 5]!));
@@ -103,13 +103,13 @@ export async function writeScript(
   log: Log = [],
 ): Promise<Log> {
   const { client } = context;
-  const whole = scripted(log, script, { now: await wallClock(client), leaderEpoch: -1 });
+  const whole = withScript(log, script, { now: await wallClock(client), leaderEpoch: -1 });
   for (const one of whole.slice(log.length)) {
     const errorCode = await send(context, topic, one);
     if (errorCode !== NONE)
       unexpected('not-acknowledged', `the batch at ${one.baseOffset} of ${topic} got error ${errorCode}`);
   }
-  return [...log, ...(await client.fetchAll(topic, 0, endOf(log)))];
+  return [...log, ...(await client.fetchAll(topic, 0, endOffsetAfter(log)))];
 }
 
 /** Sends a scripted batch as a marker or with Produce, and returns the error code. */
@@ -129,7 +129,7 @@ async function send(context: CaseContext, topic: string, one: ParsedBatch): Prom
   }
   const { records: content = [], ...spec } = specOf(one);
   const options = {
-    version: client.version('Produce', lastUnadded),
+    version: client.version('Produce', lastVersionWithAddPartitions),
     transactionalId: transactional ? 'script' : null,
   };
   return (await client.produce(topic, 0, batch(content, { ...spec, baseOffset: 0n }), options)).errorCode;

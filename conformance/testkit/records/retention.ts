@@ -11,7 +11,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { promised } from '../../driver/waits.ts';
-import { patienceFor } from '../cluster/patience.ts';
+import { backgroundTimeoutMs } from '../cluster/background-timeout.ts';
 import { wallClock } from './appends.ts';
 import { sizedBatch } from './batches.ts';
 import { offsetSpec } from './list-offsets.ts';
@@ -78,7 +78,7 @@ export async function produceAged(
 }
 
 /** The earliest offset of partition 0. */
-export const earliest = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
+export const earliestOffset = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
   (await client.listOffset(topic, 0, offsetSpec.earliest)).offset;
 
 /**
@@ -100,9 +100,9 @@ export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 
         by === 'size' ? 'RET-002' : 'RET-001',
         `retention by ${by} to delete the first segment of ${topic}`,
       ),
-      () => earliest(context, topic),
+      () => earliestOffset(context, topic),
       (offset) => offset >= 1n,
-      { timeoutMs: patienceFor(context.cluster.waits.retentionMs), intervalMs: 50 },
+      { timeoutMs: backgroundTimeoutMs(context.cluster.waits.retentionMs), intervalMs: 50 },
     );
   }
 }

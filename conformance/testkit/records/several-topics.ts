@@ -45,7 +45,7 @@ async function emptyTopics({ client, topicName }: Context): Promise<Place[][]> {
 }
 
 /** Creates the topics of `emptyTopics`, and stores the batch of each partition. */
-export async function filledTopics(context: Context): Promise<Place[][]> {
+export async function createFilledTopics(context: Context): Promise<Place[][]> {
   const lists = await emptyTopics(context);
   for (const { topic, partition, bytes } of lists.flat()) await context.client.store(topic, partition, bytes);
   return lists;
@@ -63,7 +63,7 @@ const nameOf = (place: Place, layout: Layout): string =>
   layout.topic === 'topicId' ? place.topicId : place.topic;
 
 /** Builds the topics of a request from these partitions, in the layout of its API. */
-export function entriesOf(
+export function requestTopicsFor(
   places: readonly Place[],
   layout: Layout,
   fieldsOf: (place: Place) => Tree,
@@ -77,7 +77,7 @@ export function entriesOf(
 }
 
 /** All results for one partition in the topics of a response. */
-export const resultsFor = (place: Place, layout: Layout, topics: unknown): Tree[] =>
+export const resultsForPartition = (place: Place, layout: Layout, topics: unknown): Tree[] =>
   asList(topics)
     .filter((topic) => topic[layout.topic] === nameOf(place, layout))
     .flatMap((topic) => asList(topic[layout.list]))
@@ -86,5 +86,5 @@ export const resultsFor = (place: Place, layout: Layout, topics: unknown): Tree[
 /** Whether a client would send the request again. */
 export const hasRetriable = (places: readonly Place[], layout: Layout, topics: unknown): boolean =>
   places.some((place) =>
-    resultsFor(place, layout, topics).some(({ errorCode }) => isRetriable(Number(errorCode))),
+    resultsForPartition(place, layout, topics).some(({ errorCode }) => isRetriable(Number(errorCode))),
   );

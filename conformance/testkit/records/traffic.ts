@@ -22,9 +22,9 @@ import {
   type FetchedRow,
   type Partition,
   type ProducedRow,
-  producedRow,
-  succeeded,
+  producedPartition,
   type WriteOptions,
+  withoutError,
 } from '../cluster/partition-requests.ts';
 import { contents } from './batches.ts';
 
@@ -108,7 +108,7 @@ export class Traffic {
   /** Takes the answers to `send`, and closes its connections. */
   async collect(timeoutMs?: number): Promise<void> {
     for (const { connection, value } of this.#unanswered.splice(0)) {
-      this.#note(value, producedRow(await this.#brokers.answerOn(connection, timeoutMs)));
+      this.#note(value, producedPartition(await this.#brokers.answerOn(connection, timeoutMs)));
       await connection.close();
     }
   }
@@ -180,7 +180,7 @@ export class Traffic {
 
   /** Records a write as acknowledged if its response has no error, and returns the record. */
   #note(value: string, row: ProducedRow | undefined): StoredRecord | undefined {
-    if (!succeeded(row)) return undefined;
+    if (!withoutError(row)) return undefined;
     const record = { offset: row!.baseOffset, value };
     this.acknowledged.push(record);
     return record;

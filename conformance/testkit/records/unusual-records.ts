@@ -59,10 +59,10 @@ export const unusualRecords = (now: bigint): Readonly<Record<string, readonly Re
 });
 
 /** The setting with which a topic takes records of any time. Without it, some rows may be left out. */
-export const anyTime = { 'message.timestamp.after.max.ms': '9223372036854775807' };
+export const anyTimestampSettings = { 'message.timestamp.after.max.ms': '9223372036854775807' };
 
 /** The options of a topic that takes records of any time, and deletes none. */
-export const keptAtAnyTime = { configs: { 'retention.ms': '-1' }, optionalConfigs: anyTime };
+export const keptAtAnyTime = { configs: { 'retention.ms': '-1' }, optionalConfigs: anyTimestampSettings };
 
 /** A segment of this size has room for the largest row. */
 export const roomForAnyRow = 65_536;

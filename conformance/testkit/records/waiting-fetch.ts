@@ -66,6 +66,6 @@ export async function sendProduce(
 }
 
 /** A batch with one record and a timestamp of the subject's clock. */
-export async function aBatch(client: Client, value: string | Uint8Array = 'x'): Promise<Uint8Array> {
+export async function oneRecordBatch(client: Client, value: string | Uint8Array = 'x'): Promise<Uint8Array> {
   return batch([{ value, timestamp: await wallClock(client) }]);
 }

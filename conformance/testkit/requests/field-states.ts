@@ -7,7 +7,7 @@ import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/err
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { aTopic } from '../admin/topics.ts';
+import { newTopic } from '../admin/topics.ts';
 import { createOnOneLeader } from '../cluster/one-leader.ts';
 import { findGroup, groupApis } from '../groups/classic-group.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../groups/committed-offsets.ts';
@@ -15,15 +15,15 @@ import { consumerApis, openConsumers, untilAssigned } from '../groups/consumer-m
 import { groupOffsetApis } from '../producers/transactional-offsets.ts';
 import type { TransactionalProducer } from '../producers/transactional-producer.ts';
 import { openPatientProducer, openProducer, transactionApis } from '../producers/transactions.ts';
-import { aBatch } from '../records/waiting-fetch.ts';
+import { oneRecordBatch } from '../records/waiting-fetch.ts';
 import {
-  byName,
-  component,
+  clientEntity,
   describeQuotas,
   entitiesIn,
-  ofClient,
+  matchName,
   quotaApis,
-  set,
+  quotaEntry,
+  quotaFilter,
 } from '../security/quotas.ts';
 
 export interface PreparedRequest {
@@ -226,7 +226,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     rules: { validateOnly: 'TOP-018' },
     async prepare(context) {
       const names = twoNames(context, 'new');
-      const topics = names.map((name) => aTopic(name) as Tree);
+      const topics = names.map((name) => newTopic(name) as Tree);
       return { body: { topics, timeoutMs }, state: partitionCounts(context, names) };
     },
   },
@@ -261,7 +261,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     async prepare(context) {
       const ids = twoNames(context, 'client');
       const entries = ids.map((id) =>
-        set(ofClient(id), { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
+        quotaEntry(clientEntity(id), { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
       );
       return {
         // `ops` comes first, because request-fields.ts divides an entry by its first list.
@@ -270,7 +270,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
           const found: string[] = [];
           for (const id of ids)
             found.push(
-              ...entitiesIn(await describeQuotas(context.client, [component('client-id', byName, id)])),
+              ...entitiesIn(await describeQuotas(context.client, [quotaFilter('client-id', matchName, id)])),
             );
           return found;
         }),
@@ -285,7 +285,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     async prepare(context) {
       const { client } = context;
       const led = await createOnOneLeader(context, 2, 2);
-      const records = await aBatch(client);
+      const records = await oneRecordBatch(client);
       const topicData = led.map(({ topic, partitions }) => ({
         name: topic,
         partitionData: partitions.map((index) => ({ index, records })),

@@ -26,7 +26,7 @@ import { CaseEnded } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { byName, topicNamed } from '../cluster/metadata.ts';
+import { metadataRequest, topicNamed } from '../cluster/metadata.ts';
 
 export const aclApis = { CreateAcls: 1, DeleteAcls: 1, DescribeAcls: 1 };
 
@@ -48,7 +48,7 @@ export const patternTypes = { any: 1, match: 2, literal: 3, prefixed: 4 } as con
 export type ResourceType = keyof typeof resourceTypes;
 export type Operation = keyof typeof operations;
 
-export const theCluster = 'kafka-cluster';
+export const clusterResourceName = 'kafka-cluster';
 export const refusalCodes = {
   Topic: TOPIC_AUTHORIZATION_FAILED,
   Group: GROUP_AUTHORIZATION_FAILED,
@@ -63,7 +63,7 @@ export const allow = (
   { principal }: { readonly principal: string },
   operation: Operation,
   type: ResourceType,
-  resourceName: string = theCluster,
+  resourceName: string = clusterResourceName,
 ): Acl => ({
   resourceType: resourceTypes[type],
   resourceName,
@@ -80,7 +80,7 @@ export const deny = (...acl: Parameters<typeof allow>): Acl => ({ ...allow(...ac
 /** Turns an ACL for a literal name into one for a prefix. */
 export const prefixed = (acl: Acl): Acl => ({ ...acl, resourcePatternType: patternTypes.prefixed });
 
-export const everyAcl: DescribeAclsRequest = {
+export const everyAclFilter: DescribeAclsRequest = {
   resourceTypeFilter: 1,
   resourceNameFilter: null,
   patternTypeFilter: patternTypes.any,
@@ -102,7 +102,7 @@ export const filterFor = (acl: Tree): Tree => ({
 });
 
 /** Formats ACLs as sorted texts, which are equal for equal ACLs of requests and responses. */
-export const textsOf = (acls: readonly Tree[]): string[] =>
+export const aclTexts = (acls: readonly Tree[]): string[] =>
   acls
     .map((acl) => {
       const pattern = [acl.resourceType, acl.resourcePatternType ?? acl.patternType, acl.resourceName];
@@ -123,9 +123,10 @@ export function valuesAt(body: Tree, path: string): Value[] {
 }
 
 /** The error code of the topic in Metadata, which needs Describe. */
-export async function describeError(client: Client, topic: string): Promise<Value | undefined> {
+export async function metadataErrorOf(client: Client, topic: string): Promise<Value | undefined> {
   const version = client.version('Metadata', 9);
-  return topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic)?.errorCode;
+  return topicNamed(await client.call('Metadata', version, metadataRequest(version, [topic])), topic)
+    ?.errorCode;
 }
 
 /** A node may list an ACL a moment before it, or the controller, enforces it. */
@@ -145,7 +146,7 @@ export class Acls {
   async set(...acls: readonly Tree[]): Promise<void> {
     const { client } = this.#context;
     const without = (all: readonly Tree[], others: readonly Tree[]): Tree[] =>
-      all.filter((acl) => !textsOf(others).includes(textsOf([acl])[0]!));
+      all.filter((acl) => !aclTexts(others).includes(aclTexts([acl])[0]!));
     const [gone, fresh] = [without(this.#current, acls), without(acls, this.#current)];
     this.#current = acls;
     if (gone.length > 0) await this.#change('DeleteAcls', { filters: gone.map(filterFor) }, 'filterResults');
@@ -153,8 +154,9 @@ export class Acls {
     for (const node of this.#context.cluster.nodes) {
       const connection = await client.connect(node);
       const read = () => this.listed({}, connection);
-      const hasAll = (listed: readonly string[]) => textsOf(acls).every((text) => listed.includes(text));
-      const hasNoneGone = (listed: readonly string[]) => !textsOf(gone).some((text) => listed.includes(text));
+      const hasAll = (listed: readonly string[]) => aclTexts(acls).every((text) => listed.includes(text));
+      const hasNoneGone = (listed: readonly string[]) =>
+        !aclTexts(gone).some((text) => listed.includes(text));
       const listed = await client.waitFor(
         promised('ACL-020', `broker ${node} to list the created ACLs`),
         read,
@@ -173,13 +175,13 @@ export class Acls {
     this.#graceLeftMs = graceMs;
   }
 
-  /** The ACLs that match the filter, as `textsOf`. */
+  /** The ACLs that match the filter, as `aclTexts`. */
   async listed(
     filter: RequestOf<'DescribeAcls'>,
     asked: Requester = this.#context.client,
   ): Promise<string[]> {
     const version = this.#context.client.version('DescribeAcls');
-    return textsOf(aclsIn(await asked.call('DescribeAcls', version, { ...everyAcl, ...filter })));
+    return aclTexts(aclsIn(await asked.call('DescribeAcls', version, { ...everyAclFilter, ...filter })));
   }
 
   /**

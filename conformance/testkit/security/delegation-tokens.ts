@@ -57,7 +57,11 @@ export async function askForToken(requester: Requester, changes: Changes = {}, v
 }
 
 /** Creates a delegation token for the owner, or ends the case as inconclusive. */
-export async function tokenOf({ security }: Context, owner: Account, changes: Changes = {}): Promise<Token> {
+export async function createToken(
+  { security }: Context,
+  owner: Account,
+  changes: Changes = {},
+): Promise<Token> {
   const token = await askForToken(security.as(owner), changes);
   if (token.errorCode === NONE) return token;
   throw new CaseEnded({
@@ -78,7 +82,7 @@ export const tokenLogin = (name: ScramName, { tokenId, hmac }: Pick<Token, 'toke
   });
 
 /** Sends RenewDelegationToken. */
-export const renew = (
+export const renewToken = (
   requester: Requester,
   { hmac }: Pick<Token, 'hmac'>,
   renewPeriodMs: bigint,
@@ -86,7 +90,7 @@ export const renew = (
   requester.call('RenewDelegationToken', 1, { hmac, renewPeriodMs });
 
 /** Sends ExpireDelegationToken. */
-export const expire = (
+export const expireToken = (
   requester: Requester,
   { hmac }: Pick<Token, 'hmac'>,
   expiryTimePeriodMs: bigint,
@@ -97,7 +101,7 @@ export const expire = (
  * Repeats a request while the token is not found. The node that decides may learn of a new token a moment
  * after its creation. The caller checks the error code.
  */
-export const whenKnown = <Response extends { readonly errorCode: number }>(
+export const retryWhileTokenUnknown = <Response extends { readonly errorCode: number }>(
   { client }: Context,
   ask: () => Promise<Response>,
 ): Promise<Response> => client.eventually(ask, ({ errorCode }) => errorCode !== DELEGATION_TOKEN_NOT_FOUND);
@@ -106,7 +110,7 @@ export const whenKnown = <Response extends { readonly errorCode: number }>(
  * The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not
  * listed.
  */
-export async function entriesFor(
+export async function describeTokens(
   requester: Requester,
   wanted: readonly Token[],
   owners: readonly Principal[] | null = null,

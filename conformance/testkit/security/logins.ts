@@ -13,11 +13,11 @@ export type Context = Pick<CaseContext, 'client' | 'cluster' | 'security'>;
 export const saslApis = { SaslHandshake: 1, SaslAuthenticate: 1, Metadata: 1 } as const;
 export const scramNames = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
-/** What `resultOf` gives for SASL_AUTHENTICATION_FAILED. */
-export const failed = `error ${SASL_AUTHENTICATION_FAILED}`;
+/** What `loginResultOf` gives for SASL_AUTHENTICATION_FAILED. */
+export const authenticationFailed = `error ${SASL_AUTHENTICATION_FAILED}`;
 
 /** Describes the outcome of a login by its kind or its error code. */
-export const resultOf = (outcome: LoginOutcome): string =>
+export const loginResultOf = (outcome: LoginOutcome): string =>
   outcome.kind === 'refused' ? `error ${outcome.errorCode}` : outcome.kind;
 
 /** A Metadata request without topics, which every user may send. */
@@ -37,17 +37,17 @@ export interface Attempt {
   readonly isServed: boolean;
 }
 
-export const accepted: Attempt = { result: 'accepted', isServed: true };
-export const refused: Attempt = { result: failed, isServed: false };
+export const acceptedLogin: Attempt = { result: 'accepted', isServed: true };
+export const refusedLogin: Attempt = { result: authenticationFailed, isServed: false };
 
 /** Logs in on a new connection, and says how that ended and whether a request is then served. */
-export async function attempt(
+export async function tryLogin(
   { security }: Context,
   mechanism: Mechanism,
   { node, ...versions }: LoginVersions & { readonly node?: number } = {},
 ): Promise<Attempt> {
   const connection = await security.connect(node === undefined ? {} : { node });
-  const result = resultOf(await logIn(connection, mechanism, versions));
+  const result = loginResultOf(await logIn(connection, mechanism, versions));
   const found = { result, isServed: await isServed(connection) };
   await connection.close();
   return found;
@@ -67,7 +67,7 @@ export async function onAllBrokers(
 ): Promise<string[]> {
   const results = new Set<string>();
   for (const node of context.cluster.nodes) {
-    const read = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
+    const read = async (): Promise<string> => (await tryLogin(context, mechanism, { node })).result;
     results.add(await context.client.eventually(read, (result) => result === wanted, limits));
   }
   return [...results];
@@ -76,11 +76,11 @@ export async function onAllBrokers(
 /** Waits until every broker accepts the login. A timeout fails the requirement. */
 export async function waitForLogin(context: Context, id: RequirementId, mechanism: Mechanism): Promise<void> {
   for (const node of context.cluster.nodes) {
-    const read = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
+    const read = async (): Promise<string> => (await tryLogin(context, mechanism, { node })).result;
     await context.client.waitFor(
       promised(id, `a login on broker ${node}`),
       read,
-      (result) => result === accepted.result,
+      (result) => result === acceptedLogin.result,
       limits,
     );
   }
@@ -94,7 +94,7 @@ export async function afterHandshake({ security }: Context, mechanism: string): 
 }
 
 /** Sends SaslAuthenticate, and returns the bytes of the answer, or `undefined` after an error or a close. */
-export async function replyTo(
+export async function sendAuthenticate(
   connection: Connection,
   authBytes: Uint8Array,
 ): Promise<Uint8Array | undefined> {
@@ -105,5 +105,5 @@ export async function replyTo(
 }
 
 /** Waits for the next frame, and says whether one came, the connection was closed, or the time ran out. */
-export const endOf = async (connection: Connection): Promise<string> =>
+export const nextFrameOutcome = async (connection: Connection): Promise<string> =>
   (await connection.receiveFrame()).kind;

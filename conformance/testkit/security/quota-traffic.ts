@@ -16,21 +16,21 @@ import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
 import { sizedBatch } from '../records/batches.ts';
 import type { QuotaEntry } from './quotas.ts';
-import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
+import { clientEntity, quotaApis, quotaEntry, setQuotas } from './quotas.ts';
 
 /** The versions that this traffic needs. They name topics, and are answered before the throttle time. */
 export const trafficApis = { ...quotaApis, Produce: 6, Fetch: 8 };
 const lastWithNames = 12;
 
 /** Bytes per second. Small, so that few bytes exceed it on the slowest machine. */
-export const rate = 1_000;
+export const quotaBytesPerSecond = 1_000;
 /** More bytes than a client may send at once, and than it has earned while a case waits for one response. */
-export const burstBytes = 13 * rate;
+export const burstBytes = 13 * quotaBytesPerSecond;
 export const smallBytes = 100;
 
 /** The throttle time of a response in milliseconds. */
-export const throttleOf = ({ throttleTimeMs }: Tree): number => Number(throttleTimeMs ?? 0);
-export const isThrottled = (response: Tree): boolean => throttleOf(response) > 0;
+export const throttleTimeOf = ({ throttleTimeMs }: Tree): number => Number(throttleTimeMs ?? 0);
+export const isThrottled = (response: Tree): boolean => throttleTimeOf(response) > 0;
 
 /** The first partition of a Produce or Fetch response. */
 export const firstPartition = ({ responses }: Tree): Tree | undefined => {
@@ -147,11 +147,11 @@ export async function applyQuotas(
 ): Promise<void> {
   const last = context.topicName('last');
   await setQuotas(context, entries);
-  await setQuotas(context, [set(ofClient(last), { producer_byte_rate: rate })]);
+  await setQuotas(context, [quotaEntry(clientEntity(last), { producer_byte_rate: quotaBytesPerSecond })]);
   const awaited = promised('QTA-001', 'a throttle time for a producer above its quota');
   await context.client.waitFor(awaited, () => traffic.produce(last, burstBytes), isThrottled);
 }
 
 /** Builds the entry that limits the produce rate of a client id. */
 export const produceQuota = (clientId: string | null): QuotaEntry =>
-  set(ofClient(clientId), { producer_byte_rate: rate });
+  quotaEntry(clientEntity(clientId), { producer_byte_rate: quotaBytesPerSecond });

@@ -27,10 +27,10 @@ export type QuotaEntry = AlterClientQuotasRequest.EntryData;
 export type Component = DescribeClientQuotasRequest.ComponentData;
 
 /** The quota entity of a client id; `null` is the default one. */
-export const ofClient = (clientId: string | null): Entity => ({ 'client-id': clientId });
+export const clientEntity = (clientId: string | null): Entity => ({ 'client-id': clientId });
 
 /** Builds an entry of AlterClientQuotas. The value `null` removes a quota. */
-export const set = (entity: Entity, values: Values): QuotaEntry => ({
+export const quotaEntry = (entity: Entity, values: Values): QuotaEntry => ({
   entity: Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName })),
   ops: Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
 });
@@ -70,10 +70,14 @@ export async function setQuotas(
 }
 
 /** The values of `matchType` in DescribeClientQuotas. */
-export const [byName, byDefault, byAnyName] = [0, 1, 2];
+export const [matchName, matchDefault, matchAnyName] = [0, 1, 2];
 
 /** Builds a component of the filter of DescribeClientQuotas. */
-export const component = (entityType: string, matchType: number, match: string | null = null): Component => ({
+export const quotaFilter = (
+  entityType: string,
+  matchType: number,
+  match: string | null = null,
+): Component => ({
   entityType,
   matchType,
   match,
@@ -119,7 +123,7 @@ const linesFor = (entity: Entity, values: Values): string[] =>
 /** Describes the quotas of exactly this entity, as lines. */
 async function describeEntity(client: Client, entity: Entity, over: Requester): Promise<string[]> {
   const filter = Object.entries(entity).map(([type, name]) =>
-    component(type, name === null ? byDefault : byName, name),
+    quotaFilter(type, name === null ? matchDefault : matchName, name),
   );
   return described(await describeQuotas(client, filter, { over }));
 }
@@ -128,7 +132,7 @@ async function describeEntity(client: Client, entity: Entity, over: Requester): 
  * Describes exactly this entity until it has these values or the time is up. Returns the found and the wanted
  * lines for a check.
  */
-export async function untilDescribed(
+export async function untilQuotaDescribed(
   client: Client,
   entity: Entity,
   values: Values,

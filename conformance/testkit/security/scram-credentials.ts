@@ -28,7 +28,7 @@ export async function offeredScram({ security }: Context): Promise<ScramName> {
 }
 
 /** Builds the entry of AlterUserScramCredentials that sets a user's password. */
-export const upsertion = (
+export const credentialUpsertion = (
   name: string,
   mechanism: ScramName,
   password: string,
@@ -42,13 +42,13 @@ export const upsertion = (
 });
 
 /** Builds the entry of AlterUserScramCredentials that deletes a user's credential. */
-export const deletion = (name: string, mechanism: ScramName): Deletion => ({
+export const credentialDeletion = (name: string, mechanism: ScramName): Deletion => ({
   name,
   mechanism: scramCodes[mechanism],
 });
 
 /** Returns the SCRAM mechanism that logs in with this user and password. */
-export const scramOf = (user: string, name: ScramName, password: string): Mechanism =>
+export const scramLogin = (user: string, name: ScramName, password: string): Mechanism =>
   scram({ name, user, password, nonce: 'ktckNonce' });
 
 /** The error codes of the results of each user. */
@@ -59,7 +59,7 @@ export function codesByUser({ results }: AlterUserScramCredentialsResponse): Rec
 }
 
 /** Sends AlterUserScramCredentials, and returns the error codes by user. */
-export async function alter(
+export async function alterCredentials(
   client: Client,
   upsertions: readonly Upsertion[],
   deletions: readonly Deletion[] = [],
@@ -68,7 +68,7 @@ export async function alter(
 }
 
 /** Sends DescribeUserScramCredentials for these users, or with `null` for all. */
-export const describe = (
+export const describeCredentials = (
   client: Client,
   names: readonly string[] | null,
 ): Promise<DescribeUserScramCredentialsResponse> =>

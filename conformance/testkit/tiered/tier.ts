@@ -10,13 +10,13 @@ import { UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-cod
 import type { CaseContext } from '../../case.ts';
 import type { RemoteTier } from '../../driver/subject/subject.ts';
 import type { WaitLimits } from '../../driver/waits.ts';
-import { patienceFor } from '../cluster/patience.ts';
+import { backgroundTimeoutMs } from '../cluster/background-timeout.ts';
 import { segmentSetting } from '../records/segments.ts';
 
 export type Configs = Readonly<Record<string, string>>;
 
-export const localBytes = 'local.retention.bytes';
-const kafkaConfigs = { 'remote.storage.enable': 'true', [localBytes]: '1' };
+export const localRetentionBytes = 'local.retention.bytes';
+const kafkaConfigs = { 'remote.storage.enable': 'true', [localRetentionBytes]: '1' };
 const [smallSegmentBytes, regularSegmentBytes] = [1_024, 1_048_576];
 
 /** The topic settings with which records move to the remote tier as soon as possible. */
@@ -24,10 +24,11 @@ export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
   cluster.remoteTier?.topicConfig ?? kafkaConfigs;
 
 /** Whether a case can choose with Kafka's settings which records stay local. */
-export const hasLocalRetention = (context: CaseContext): boolean => localBytes in tieredConfigs(context);
+export const hasLocalRetention = (context: CaseContext): boolean =>
+  localRetentionBytes in tieredConfigs(context);
 
 /** Says how the subject shows the boundary between its tiers. Without ListOffsets v8 it is hidden. */
-export function boundaryOf({ client, cluster }: CaseContext): NonNullable<RemoteTier['boundary']> {
+export function tierBoundaryOf({ client, cluster }: CaseContext): NonNullable<RemoteTier['boundary']> {
   const { boundary = 'visible' } = cluster.remoteTier ?? {};
   const hasEarliestLocal = (client.versions('ListOffsets')?.max ?? 0) >= 8;
   return boundary === 'visible' && !hasEarliestLocal ? 'hidden' : boundary;
@@ -47,7 +48,7 @@ export async function segmentsFor(
     const setting = await segmentSetting(client, topicName('probe'), bytes);
     if (setting) return { bytes, configs: { ...indexed, ...setting } };
   }
-  if (boundaryOf(context) === 'none') return { bytes: smallSegmentBytes, configs: {} };
+  if (tierBoundaryOf(context) === 'none') return { bytes: smallSegmentBytes, configs: {} };
   return context.untestable(
     'the subject refuses segment.bytes=1048576; state remoteTier.segmentBytes in the subject file',
   );
@@ -68,7 +69,7 @@ export const tieringPauses: WaitLimits = {
 /** Returns the limits of a wait for records to move to the remote tier. */
 export const tieringLimits = ({ cluster }: CaseContext): WaitLimits => ({
   ...tieringPauses,
-  timeoutMs: patienceFor(cluster.waits.tieringMs),
+  timeoutMs: backgroundTimeoutMs(cluster.waits.tieringMs),
 });
 
 /**

@@ -21,17 +21,17 @@ import type { Awaited as AwaitedState } from '../../driver/waits.ts';
 import { promised } from '../../driver/waits.ts';
 import { type BatchSpec, parseBatches } from '../../wire/batch.ts';
 import { setTopicConfigs } from '../admin/configs.ts';
-import { patienceFor } from '../cluster/patience.ts';
+import { backgroundTimeoutMs } from '../cluster/background-timeout.ts';
 import { wallClock } from '../records/appends.ts';
 import { nextOffset } from '../records/fetches.ts';
 import { offsetSpec } from '../records/list-offsets.ts';
 import { expectRows, filledBatch, type Row, recordRows } from './rows.ts';
 import {
-  boundaryOf,
   type Configs,
   isRetriableError,
-  localBytes,
+  localRetentionBytes,
   segmentsFor,
+  tierBoundaryOf,
   tieredConfigs,
   tieringLimits,
   tieringPauses,
@@ -107,7 +107,7 @@ export class TieredTopic {
     const { client, topicName, random } = context;
     const name = topicName(suffix);
     const segments = await segmentsFor(context, isLarge);
-    const { [localBytes]: _, ...keepingLocal } = tieredConfigs(context);
+    const { [localRetentionBytes]: _, ...keepingLocal } = tieredConfigs(context);
     const tiered = tiering === undefined ? tieredConfigs(context) : tiering === 'off' ? {} : keepingLocal;
     const configs = { 'retention.ms': '-1', ...segments.configs, ...tiered, ...options.configs };
     await client.createTopic(name, { ...options, configs });
@@ -238,7 +238,7 @@ export class TieredTopic {
    */
   async untilLogStart(least: bigint): Promise<bigint | string> {
     const start = await this.untilOffset(offsetSpec.earliest, least);
-    if (!isAtLeast(start, least) && boundaryOf(this.#context) === 'none')
+    if (!isAtLeast(start, least) && tierBoundaryOf(this.#context) === 'none')
       this.#context.untestable(`retention has not moved the log start offset to ${least}`);
     return start;
   }
@@ -266,11 +266,11 @@ export class TieredTopic {
   async untilRemote(offset: bigint, meanwhile?: () => Promise<void>): Promise<void> {
     const context = this.#context;
     const { remoteTier, waits } = context.cluster;
-    const boundary = boundaryOf(context);
+    const boundary = tierBoundaryOf(context);
     if (boundary !== 'visible') {
       const waitMs = boundary === 'none' ? 0 : waits.tieringMs;
       await context.client.within(
-        waitMs ?? patienceFor(undefined),
+        waitMs ?? backgroundTimeoutMs(undefined),
         async () => await meanwhile?.(),
         () => false,
         tieringPauses,
@@ -356,7 +356,10 @@ const isAtLeast = (offset: bigint | string, least: bigint): boolean =>
   typeof offset === 'bigint' && offset >= least;
 
 /** Creates the usual topic of the cases: 23 records, of which the first 20 are only in the remote tier. */
-export async function mostlyRemote(context: CaseContext, options: TieredOptions = {}): Promise<TieredTopic> {
+export async function createMostlyRemote(
+  context: CaseContext,
+  options: TieredOptions = {},
+): Promise<TieredTopic> {
   const topic = await TieredTopic.create(context, options);
   await topic.write(23);
   await topic.untilRemote(20n);

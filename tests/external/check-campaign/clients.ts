@@ -15,7 +15,7 @@ import {
 } from '../../../conformance/driver/client/retriable-errors.ts';
 import { Transcript } from '../../../conformance/driver/client/transcript.ts';
 import type { Session } from '../../../conformance/driver/subject/session.ts';
-import { untilDone } from '../../../conformance/testkit/cluster/retries.ts';
+import { untilSucceeded } from '../../../conformance/testkit/cluster/retries.ts';
 import { TransactionalProducer } from '../../../conformance/testkit/producers/transactional-producer.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
 import { sessionOn } from '../../support/kit-client.ts';
@@ -61,7 +61,7 @@ export class Clients {
   /** A client whose requests go to the leader of partition 0, once there is one. */
   async leading(topic: string): Promise<KafkaClient> {
     const client = this.to();
-    await untilDone(client, 'ListOffsets', async () => await client.listOffset(topic, 0, -1n), {
+    await untilSucceeded(client, 'ListOffsets', async () => await client.listOffset(topic, 0, -1n), {
       has: (code) => code !== 0,
     });
     return this.to(await client.leaderOf(topic));
@@ -81,7 +81,7 @@ export class Clients {
         ...(isVersion2 ? { Produce: 12, EndTxn: 5 } : { EndTxn: 1 }),
       },
       retry: async (api, attempt) =>
-        await untilDone(
+        await untilSucceeded(
           client,
           api,
           attempt,
@@ -113,7 +113,7 @@ export class Clients {
   /** A request whose rows must all be without an error. */
   async ask(client: KafkaClient, api: string, version: number, body: Tree): Promise<void> {
     const attempt = async () => ({ errorCode: firstError(await client.request(api, version, body)) });
-    await untilDone(client, api, attempt, busyCoordinatorErrors);
+    await untilSucceeded(client, api, attempt, busyCoordinatorErrors);
   }
 }
 

@@ -10,7 +10,7 @@ import {
   NONE,
   UNKNOWN_MEMBER_ID,
 } from '../../../../spec/protocol/generated/error-codes.ts';
-import { bytes, ClassicRequests, subscription } from '../../../testkit/groups/classic-requests.ts';
+import { ClassicRequests, encodeSubscription, encodeText } from '../../../testkit/groups/classic-requests.ts';
 import type { Request, ResponseOf } from '../../../wire/messages.ts';
 import type { RoundSession } from '../session.ts';
 import {
@@ -43,7 +43,7 @@ const originsIn = ({ groups: [group] }: ResponseOf<'DescribeGroups'>): string[] 
 
 /** Returns a consumer's assignment without partitions, whose user data differ in each generation. */
 function assignmentOf(generation: number): Uint8Array {
-  const userData = bytes(`generation ${generation}`);
+  const userData = encodeText(`generation ${generation}`);
   return Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, userData.length, ...userData);
 }
 
@@ -183,7 +183,7 @@ class Membership implements Script {
       expected: {
         state: 'Stable',
         protocol: ['consumer', 'range'],
-        members: [[id, hex(subscription('ktck')), hex(assignmentOf(generation))]],
+        members: [[id, hex(encodeSubscription('ktck')), hex(assignmentOf(generation))]],
       },
     });
   }

@@ -5,7 +5,7 @@
  * A script takes one step in each round of faults. After it come its *questions*: requests whose right answer
  * it knows (`script.ts`).
  */
-import { batchesOf, type Partition, producedRow } from '../../../testkit/cluster/partition-requests.ts';
+import { batchesOf, type Partition, producedPartition } from '../../../testkit/cluster/partition-requests.ts';
 import { batch, contents } from '../../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../../wire/batch.ts';
 import { type RoundSession, secondTopicLimitBytes } from '../session.ts';
@@ -29,7 +29,7 @@ async function append(
   partition: Partition,
   records: readonly RecordSpec[],
 ): Promise<bigint | undefined> {
-  return producedRow(await session.succeed(node, partition.produceRequest(batch(records))))?.baseOffset;
+  return producedPartition(await session.succeed(node, partition.produceRequest(batch(records))))?.baseOffset;
 }
 
 /** Returns the questions about a record that was acknowledged at this offset. */

@@ -9,7 +9,7 @@
  * in question may be wrong.
  */
 import { thresholds } from '../../../driver/thresholds.ts';
-import { commitRequest, offsetsOf } from '../../../testkit/groups/commits.ts';
+import { commitRequest, topicsToCommit } from '../../../testkit/groups/commits.ts';
 import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
 import { batch } from '../../../testkit/records/batches.ts';
 import type { RoundSession } from '../session.ts';
@@ -38,7 +38,7 @@ async function provesCoordinator(session: RoundSession, node: number, role: Coor
 
   const { context, partition } = session;
   if (role.keyType === 'group') {
-    const commit = commitRequest(context, key, offsetsOf(partition.topic, 0, 1n));
+    const commit = commitRequest(context, key, topicsToCommit(partition.topic, 0, 1n));
     return (await session.succeed(node, commit, thresholds.stallMs)) !== undefined;
   }
   const newEpoch = new TransactionalProducer(context.client, key, {}).initRequest();

@@ -6,7 +6,7 @@
  * answer it knows (`script.ts`).
  */
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
-import { producedRow } from '../../../testkit/cluster/partition-requests.ts';
+import { producedPartition } from '../../../testkit/cluster/partition-requests.ts';
 import { batch } from '../../../testkit/records/batches.ts';
 import type { Request } from '../../../wire/messages.ts';
 import type { RoundSession } from '../session.ts';
@@ -58,7 +58,7 @@ class Sequences implements Script {
   async #write(node: number, epoch: number, sequence: number): Promise<boolean> {
     const at = this.#session.partition;
     const request = await this.#twoRecords(epoch, sequence);
-    const stored = producedRow(await this.#session.succeed(node, request));
+    const stored = producedPartition(await this.#session.succeed(node, request));
     if (!stored) return false;
 
     const expected = `acknowledged at offset ${stored.baseOffset}`;
@@ -68,7 +68,7 @@ class Sequences implements Script {
       at,
       request,
       read: (response) => {
-        const row = producedRow(response);
+        const row = producedPartition(response);
         // A new leader need not know the offset (GUA-020).
         if (row?.errorCode === DUPLICATE_SEQUENCE_NUMBER) return expected;
         return row?.errorCode === NONE ? `acknowledged at offset ${row.baseOffset}` : outcome(response);

@@ -6,7 +6,7 @@
  * answer it knows (`script.ts`).
  */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../../spec/protocol/generated/error-codes.ts';
-import { aTopic } from '../../../testkit/admin/topics.ts';
+import { newTopic } from '../../../testkit/admin/topics.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';
 import type { Api, RequestOf } from '../../../wire/messages.ts';
 import type { RoundSession } from '../session.ts';
@@ -41,7 +41,7 @@ class TopicChanges implements Script {
     };
     const hasSettings = session.offers({ DescribeConfigs: 4 });
     const configs = hasSettings ? [{ name: setting, value: values[0] }] : [];
-    const creation = { topics: [aTopic(name, { numPartitions: 2, configs })], timeoutMs };
+    const creation = { topics: [newTopic(name, { numPartitions: 2, configs })], timeoutMs };
     const growth = { topics: [{ name, count: 3, assignments: null }], timeoutMs };
 
     this.steps = [

@@ -14,8 +14,8 @@ import {
   NONE,
   PRODUCER_FENCED,
 } from '../../../../spec/protocol/generated/error-codes.ts';
-import { type Partition, producedRow } from '../../../testkit/cluster/partition-requests.ts';
-import { offsetFetchRequest, offsetIn, offsetsOf } from '../../../testkit/groups/commits.ts';
+import { type Partition, producedPartition } from '../../../testkit/cluster/partition-requests.ts';
+import { fetchedOffset, offsetFetchRequest, topicsToCommit } from '../../../testkit/groups/commits.ts';
 import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
 import type { Request } from '../../../wire/messages.ts';
 import type { RoundSession } from '../session.ts';
@@ -153,14 +153,14 @@ class TransactionSteps {
   async #write(node: number): Promise<boolean> {
     const { topic, index: partition } = this.#partition;
     const request = this.#producer.produceRequest(topic, [await this.#session.newRecord()], { partition });
-    const row = producedRow(await this.#session.succeed(node, request));
+    const row = producedPartition(await this.#session.succeed(node, request));
     if (row) this.#writtenEnd = row.baseOffset + 1n;
     return row !== undefined;
   }
 
   /** Adds an offset to the transaction, and expects it to stay invisible until the commit. */
   #commitOffset(node: number, groupId: string): Promise<unknown> {
-    const topics = offsetsOf(this.#partition.topic, 0, 1n);
+    const topics = topicsToCommit(this.#partition.topic, 0, 1n);
     this.#expectOffset(groupId, -1n);
     return this.#session.succeed(node, this.#producer.commitOffsetsRequest({ groupId, topics }));
   }
@@ -190,7 +190,7 @@ class TransactionSteps {
       request: offsetFetchRequest(this.#session.context, key, this.#partition.topic, [0], {
         isStable: false,
       }),
-      read: (response) => offsetIn(response, 0),
+      read: (response) => fetchedOffset(response, 0),
       expected,
     });
     this.#offsets.set(key, asked);

@@ -5,7 +5,7 @@
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
-import { subscription } from '../../../testkit/groups/classic-requests.ts';
+import { encodeSubscription } from '../../../testkit/groups/classic-requests.ts';
 import { joinBytes } from '../../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../../wire/codec.ts';
 import type { Tree } from '../../../wire/tree.ts';
@@ -34,7 +34,7 @@ export class Membership {
 
   /** Joins the group, assigns the partitions if it is the leader, and learns its own. */
   async join(): Promise<void> {
-    const protocols = [{ name: 'round-robin', metadata: subscription(this.#topic) }];
+    const protocols = [{ name: 'round-robin', metadata: encodeSubscription(this.#topic) }];
     const joined = await this.#ask('JoinGroup', {
       sessionTimeoutMs: this.#sessionTimeoutMs,
       rebalanceTimeoutMs: 300_000,

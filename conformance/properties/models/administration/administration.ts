@@ -10,8 +10,8 @@ import { frequentWork } from '../../../faults/situation-cases.ts';
 import {
   acceptedConfigs,
   createTopic,
-  durability,
-  untilInSync,
+  durableTopicSettings,
+  untilTopicInSync,
 } from '../../../testkit/cluster/durable-topics.ts';
 import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
 import { dayMs } from '../../../testkit/records/retention.ts';
@@ -59,7 +59,7 @@ async function addBystander(
   const slot = admin.newSlot(label);
   const configs = { ...admin.neededSettings, ...own };
   await createTopic(brokers, { name: slot.name, partitions, replicationFactor, configs });
-  const view = await untilInSync(brokers, slot.name);
+  const view = await untilTopicInSync(brokers, slot.name);
   admin.hasReplicas = view.partitions.every(({ replicas }) => replicas.length >= 3);
   admin.bystanders.push(slot);
   return admin.noteCreation(slot, partitions, new Map(Object.entries(configs)));
@@ -76,7 +76,7 @@ async function learnDefaults(admin: AdminState): Promise<void> {
     );
   const { name } = admin.newSlot('defaults');
   await createTopic(brokers, { name, partitions: 1, replicationFactor });
-  await untilInSync(brokers, name);
+  await untilTopicInSync(brokers, name);
   const [ofTopic] = await described(brokers.running[0]!, new Resource('topic', name, ''));
   admin.topicDefaults = dynamicOf('topic', ofTopic);
   if (!context.hasFaults) return;
@@ -192,7 +192,7 @@ export const administration: Model<AdminState> = {
     steps: { ...clusterSettingSteps, ...clusterFaultSteps },
     optionalConfig: frequentWork,
   },
-  begin: async (context) => await begin(context, 3, durability),
+  begin: async (context) => await begin(context, 3, durableTopicSettings),
 };
 
 export const administrationOnOneBroker: Model<AdminState> = {

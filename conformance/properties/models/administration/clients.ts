@@ -9,7 +9,7 @@ import { CaseEnded } from '../../../driver/endings.ts';
 import type { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../../testkit/cluster/partition-requests.ts';
-import { commitRequest, offsetsOf } from '../../../testkit/groups/commits.ts';
+import { commitRequest, topicsToCommit } from '../../../testkit/groups/commits.ts';
 import { openFailoverProducer, writeToEach } from '../../../testkit/producers/failover-producer.ts';
 import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
 import { tryProducerId } from '../../../testkit/producers/producer-ids.ts';
@@ -65,7 +65,9 @@ export class DataClients {
     if (group === undefined) return;
     const offset = BigInt(++this.#count);
     showSent(this.#context, 'OffsetCommit', { topic, offset });
-    const response = await group.tryAsk(commitRequest(this.#brokers, group.key, offsetsOf(topic, 0, offset)));
+    const response = await group.tryAsk(
+      commitRequest(this.#brokers, group.key, topicsToCommit(topic, 0, offset)),
+    );
     if (response?.topics[0]?.partitions[0]?.errorCode === NONE) this.offsets.set(topic, offset);
     else this.replaceGroup();
   }

@@ -9,8 +9,8 @@ import { configDefinitions } from '../../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../../spec/protocol/releases.ts';
 import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { allow, filterFor } from '../../../testkit/security/acls.ts';
-import { byName, component, set } from '../../../testkit/security/quotas.ts';
-import { deletion, upsertion } from '../../../testkit/security/scram-credentials.ts';
+import { matchName, quotaEntry, quotaFilter } from '../../../testkit/security/quotas.ts';
+import { credentialDeletion, credentialUpsertion } from '../../../testkit/security/scram-credentials.ts';
 import type { Api, RequestOf } from '../../../wire/messages.ts';
 import { type AdminState, isValid, type Manner, type Outcome, timeoutMs } from './admin-state.ts';
 
@@ -35,13 +35,13 @@ function quota(key: string, type: 'client-id' | 'ip'): Entry {
     async send(admin, value, manner) {
       const values = { [key]: value, ...(manner === 'refused' && { no_such_quota: 1 }) };
       const body = {
-        entries: [set({ [type]: entityName(admin) }, values)],
+        entries: [quotaEntry({ [type]: entityName(admin) }, values)],
         validateOnly: manner === 'validated',
       };
       return await admin.send('AlterClientQuotas', body, { manner });
     },
     async read(admin, node) {
-      const body = { components: [component(type, byName, entityName(admin))], strict: true };
+      const body = { components: [quotaFilter(type, matchName, entityName(admin))], strict: true };
       const response = await admin.brokers.ask(node, 'DescribeClientQuotas', 0, body);
       return response && (response.entries?.[0]?.values.find((each) => each.key === key)?.value ?? null);
     },
@@ -61,9 +61,11 @@ const credential: Entry = {
   async send(admin, value, manner) {
     const [user, mechanism] = [nameIn(admin), 'SCRAM-SHA-256'] as const;
     // A user may be named only once in a request.
-    const deletions = value === null || !isValid(manner) ? [deletion(user, mechanism)] : [];
+    const deletions = value === null || !isValid(manner) ? [credentialDeletion(user, mechanism)] : [];
     const upsertions =
-      value !== null || !isValid(manner) ? [upsertion(user, mechanism, 'secret', value ?? 4_096)] : [];
+      value !== null || !isValid(manner)
+        ? [credentialUpsertion(user, mechanism, 'secret', value ?? 4_096)]
+        : [];
     return await admin.send(
       'AlterUserScramCredentials',
       { upsertions, deletions },

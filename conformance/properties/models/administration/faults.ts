@@ -5,7 +5,7 @@
  * They come one at a time, and only after all replicas have caught up with the last one. A lost broker stays
  * away until `repair` or the next fault.
  */
-import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
+import { isListed, readTopicView } from '../../../testkit/cluster/durable-topics.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { notePausesAsKills, servesStep } from '../../scenarios/served-steps.ts';
@@ -82,7 +82,7 @@ async function alternateLeaders(admin: AdminState, epochs: number, pattern: numb
 
   // Keep the controller out of the pair, because it must reach both of them.
   const { controllerId, partitions } = await brokers.waitFor(brokers.topicChange('Metadata'), () =>
-    viewOf(brokers, topic.settings.name),
+    readTopicView(brokers, topic.settings.name),
   );
   const { replicas } = partitions[0]!;
   const third = replicas.find((node) => node === controllerId) ?? replicas[0]!;
@@ -95,7 +95,7 @@ async function alternateLeaders(admin: AdminState, epochs: number, pattern: numb
     await reassign(admin, topic, [leader, pair[1 - (epoch % 2)]!, third]);
     const leads = await brokers.within(electionMs, async () => {
       await elect(admin, topic);
-      const view = await viewOf(brokers, topic.settings.name, leader);
+      const view = await readTopicView(brokers, topic.settings.name, leader);
       return view?.partitions.every((each) => each.leader === leader) || undefined;
     });
     if (!leads) break;
@@ -118,7 +118,7 @@ export const clusterFaultSteps: StepKinds<AdminState> = {
       const { brokers } = admin;
       const node = await lose(admin, step.how, step.broker);
       await brokers.within(brokers.failoverMs, async () => {
-        const view = await viewOf(brokers, admin.bystanders[0]!.name);
+        const view = await readTopicView(brokers, admin.bystanders[0]!.name);
         return (view && !isListed(view, node)) || undefined;
       });
     },

@@ -15,7 +15,7 @@ import { isRetriable } from '../../../driver/client/retriable-errors.ts';
 import type { Check } from '../../../faults/workload/context.ts';
 import { committedOffset } from '../../../faults/workload/group.ts';
 import { noResponse } from '../../../faults/workload/writers.ts';
-import { viewOf } from '../../../testkit/cluster/durable-topics.ts';
+import { readTopicView } from '../../../testkit/cluster/durable-topics.ts';
 import type { Api } from '../../../wire/messages.ts';
 import type { AdminState, Log, Slot, Topic } from './admin-state.ts';
 import { probe } from './effects.ts';
@@ -145,7 +145,7 @@ function valueIn(admin: AdminState, resource: Resource, name: string): string | 
 async function describedAt(admin: AdminState, node: number): Promise<Difference | undefined> {
   const at = `at broker ${node}`;
   for (const slot of [...admin.bystanders, ...admin.slots]) {
-    const actual = (await viewOf(admin.brokers, slot.name, node))?.partitions.length ?? noResponse;
+    const actual = (await readTopicView(admin.brokers, slot.name, node))?.partitions.length ?? noResponse;
     const [what, expected] = [partitionsText(slot), slot.topic?.logs.length ?? 0];
     if (actual !== expected) return [invariantOf(admin, what, actual), `${what} ${at}`, actual, expected];
   }
@@ -192,7 +192,7 @@ async function unfinishedMove(admin: AdminState): Promise<Difference | undefined
   const { brokers } = admin;
   for (const node of brokers.running) {
     for (const { settings, logs } of admin.topics) {
-      const view = await viewOf(brokers, settings.name, node);
+      const view = await readTopicView(brokers, settings.name, node);
       for (const { partition, target } of logs) {
         const { leader = -1, replicas = [], isr = [] } = view?.partitions[partition.index] ?? {};
         const where = `partition ${partition.index} of ${settings.label} at broker ${node}`;

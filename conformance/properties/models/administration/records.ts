@@ -1,6 +1,6 @@
 /** Writes and reads the records of the model `administration`, which show whether its topics still work. */
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../../spec/protocol/generated/error-codes.ts';
-import { batchesOf, type Partition, succeeded } from '../../../testkit/cluster/partition-requests.ts';
+import { batchesOf, type Partition, withoutError } from '../../../testkit/cluster/partition-requests.ts';
 import { batch, type Content, contents } from '../../../testkit/records/batches.ts';
 import { isCommitted } from '../../../testkit/records/read-committed.ts';
 import { type BatchSpec, lastOffset, type RecordSpec } from '../../../wire/batch.ts';
@@ -32,7 +32,8 @@ export async function tryWrite(
 }
 
 const earliestOffset = async (partition: Partition): Promise<bigint> =>
-  succeeded(await partition.atLeader(async (leader) => await partition.listEarliest(leader)))?.offset ?? -1n;
+  withoutError(await partition.atLeader(async (leader) => await partition.listEarliest(leader)))?.offset ??
+  -1n;
 
 /** Reads what a consumer gets from `start` on; `undefined` while the partition has no leader. */
 export async function readAll(

@@ -5,7 +5,7 @@
 import { ofWaitingFetch, readDuring } from '../../../faults/questions/open-requests.ts';
 import { deleteRecords } from '../../../faults/workload/client-work.ts';
 import type { Workload } from '../../../faults/workload/workload.ts';
-import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
+import { withoutError } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type ScenarioContext, type StepKinds, stepKind } from '../../scenarios/model.ts';
 
@@ -100,7 +100,7 @@ const read = stepKind(
     const { running } = workload.brokers;
     const node = running[broker % running.length];
     if (node === undefined) return;
-    const start = succeeded(await log.partition.listEarliest(node))?.offset ?? log.startAtMost;
+    const start = withoutError(await log.partition.listEarliest(node))?.offset ?? log.startAtMost;
     const offset = start + ((log.end - start) * BigInt(place)) / 1000n;
     log.observe(await log.partition.fetch(node, offset, { isolationLevel }), isolationLevel);
   },

@@ -11,7 +11,7 @@ import {
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import { unexpected } from '../../../driver/endings.ts';
 import { ClassicRequests } from '../../../testkit/groups/classic-requests.ts';
-import { offsetsOf } from '../../../testkit/groups/commits.ts';
+import { topicsToCommit } from '../../../testkit/groups/commits.ts';
 import { askingEach, type OpenResources } from './resources.ts';
 import type { Sender } from './sender.ts';
 import { createdPartition, newPartition, numberedPartition, type Place } from './topics.ts';
@@ -24,7 +24,7 @@ const rejoinErrors: ReadonlySet<unknown> = new Set([
 ]);
 
 async function commit(sender: Sender, groupId: string, place: Place, offset: number): Promise<void> {
-  const topics = offsetsOf(place.topic, place.partition, BigInt(offset));
+  const topics = topicsToCommit(place.topic, place.partition, BigInt(offset));
   await sender.call('OffsetCommit', 8, { groupId, topics });
 }
 

@@ -18,7 +18,7 @@ import { CaseEnded, type Unexpected } from '../../../driver/endings.ts';
 import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import { ConcurrentClient } from '../../../testkit/cluster/concurrent-client.ts';
-import { byName } from '../../../testkit/cluster/metadata.ts';
+import { metadataRequest } from '../../../testkit/cluster/metadata.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../../wire/messages.ts';
 import { decodeResponse } from '../../../wire/request.ts';
 import type { Tree } from '../../../wire/tree.ts';
@@ -136,7 +136,7 @@ export class Sender {
   async leaderOf(topic: string, partition: number, isStale: boolean): Promise<number> {
     return await this.#route(`partition ${topic} ${partition}`, isStale, async (node) => {
       const version = this.context.client.version('Metadata', 9);
-      const response = await this.#ask(node, ['Metadata', version, byName(version, [topic])]);
+      const response = await this.#ask(node, ['Metadata', version, metadataRequest(version, [topic])]);
       return response?.topics[0]?.partitions.find((row) => row.partitionIndex === partition)?.leaderId;
     });
   }

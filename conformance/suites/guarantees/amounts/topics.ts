@@ -8,7 +8,7 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
-import { aTopic } from '../../../testkit/admin/topics.ts';
+import { newTopic } from '../../../testkit/admin/topics.ts';
 import type { OpenResources } from './resources.ts';
 import type { Sender } from './sender.ts';
 
@@ -21,7 +21,7 @@ const timeoutMs = thresholds.responseMs;
 const partitionsPerTopic = 10;
 
 async function create(sender: Sender, name: string, numPartitions = 1): Promise<void> {
-  const body = { topics: [aTopic(name, { numPartitions })], timeoutMs };
+  const body = { topics: [newTopic(name, { numPartitions })], timeoutMs };
   await sender.call('CreateTopics', 7, body, { alreadyDone: TOPIC_ALREADY_EXISTS });
 }
 

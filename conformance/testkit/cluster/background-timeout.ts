@@ -9,5 +9,5 @@ const marginMs = 10_000;
  * Returns how long to wait for background work with this stated interval. The work may have passed the log
  * just before the case wrote to it, so twice the stated time counts.
  */
-export const patienceFor = (statedMs: number | undefined): number =>
+export const backgroundTimeoutMs = (statedMs: number | undefined): number =>
   statedMs === undefined ? unstatedMs : 2 * statedMs + marginMs;

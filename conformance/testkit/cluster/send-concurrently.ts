@@ -3,7 +3,7 @@ import { unexpected } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** Sends each request on a connection of its own, before the first response is read. */
-export async function together(
+export async function sendConcurrently(
   connections: readonly Connection[],
   api: string,
   version: number,

@@ -1,8 +1,8 @@
 /** The versions, offsets or positions from `first` up to `end`, which is excluded. */
-export function sequence(first: number, end: number, step?: number): Iterable<number>;
-export function sequence(first: bigint, end: bigint, step?: bigint): Iterable<bigint>;
+export function numberRange(first: number, end: number, step?: number): Iterable<number>;
+export function numberRange(first: bigint, end: bigint, step?: bigint): Iterable<bigint>;
 /** Yields the numbers from `first` up to `end`, which is excluded. */
-export function* sequence(
+export function* numberRange(
   first: number | bigint,
   end: number | bigint,
   step: number | bigint = 1,
