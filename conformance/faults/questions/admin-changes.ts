@@ -330,6 +330,7 @@ async function undoNow({ undo }: Series, what: string): Promise<void> {
 async function createCredentials({ situation, topics, queries, undo }: Series): Promise<void> {
   const { workload, brokers } = situation;
   if (!workload.offers('AlterUserScramCredentials', 'DescribeUserScramCredentials')) return;
+  if (brokers.avoidsKnownBug('FAULT-7', 'the changes of SCRAM credentials')) return;
 
   for (const [user, requirement] of [
     ['kept', 'AUN-019'],
