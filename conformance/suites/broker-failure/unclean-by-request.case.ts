@@ -46,10 +46,10 @@ export default defineCase({
     const after = await eventualStateZnode(clients, topic, 0, (state) => state.leader !== -1);
     expect(
       'FAI-009',
-      [after?.leader, after?.isr, after?.leaderEpoch],
+      { leader: after?.leader, isr: after?.isr, leaderEpoch: after?.leaderEpoch },
       'leader, ISR and leader epoch',
       'cluster-state',
-    ).equals([behind, [behind], Number(before?.leaderEpoch) + 1]);
+    ).equals({ leader: behind, isr: [behind], leaderEpoch: Number(before?.leaderEpoch) + 1 });
     const leaderAndIsrRows = (): readonly Tree[] =>
       other.requests
         .filter(({ api }) => api === 'LeaderAndIsr')

@@ -117,9 +117,9 @@ export default defineCase({
     const { groupState: state, protocolType } = await read.describe();
     expect(
       'GOF-023',
-      [state, protocolType, await offsetOf(read.id)],
+      { state, protocolType, offset: await offsetOf(read.id) },
       'state, protocol type and old offset of a group whose member has just left',
-    ).equals(['Empty', 'consumer', 2n]);
+    ).equals({ state: 'Empty', protocolType: 'consumer', offset: 2n });
     await context.eachRequiredExample([left, short, unused], async (group) => {
       const { groupState } = await client.eventually(
         async () => await group.describe(),

@@ -44,9 +44,9 @@ export default defineCase({
     const synonyms = (row?.synonyms ?? []) as readonly { value?: unknown }[];
     expect(
       'CFG-021',
-      [row?.value, row?.isSensitive, synonyms.map((each) => each.value)],
+      { value: row?.value, isSensitive: row?.isSensitive, synonyms: synonyms.map((each) => each.value) },
       `value of ${unknownSetting}, whether it is sensitive, and its synonyms`,
-    ).equals([null, true, [null]]);
+    ).equals({ value: null, isSensitive: true, synonyms: [null] });
     await changeConfigs(client, [[BROKER, node, [[unknownSetting, DELETE, null]]]]);
   },
 });

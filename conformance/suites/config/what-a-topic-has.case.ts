@@ -31,9 +31,11 @@ export default defineCase({
       (result?.configs ?? []) as readonly Tree[];
 
     const [all] = await sendDescribeConfigs(client, [[TOPIC, topic, null]], { version });
-    expect('CFG-016.2', [all?.errorCode, all?.resourceType, all?.resourceName], 'error code, type and name', [
-      'error',
-    ]).equals([NONE, TOPIC, topic]);
+    expect(
+      'CFG-016.2',
+      { errorCode: all?.errorCode, resourceType: all?.resourceType, resourceName: all?.resourceName },
+      'error code, type and name',
+    ).equals({ errorCode: NONE, resourceType: TOPIC, resourceName: topic });
     const told = configsIn(all).map((row) => String(row.name));
     expect('CFG-016.1', new Set(told).size, 'different names').equals(told.length);
     evidence('entries', told.length);

@@ -68,9 +68,15 @@ export default defineCase({
     );
     expect(
       'CGP-045',
-      [shown?.memberEpoch, shown?.instanceId, shown?.rackId, shown?.assignment],
+      {
+        memberEpoch: shown?.memberEpoch,
+        instanceId: shown?.instanceId,
+        rackId: shown?.rackId,
+        assignment: shown?.assignment,
+      },
       'epoch, instance id, rack and partitions of the first member',
-    ).equals([generation, 'old', 'west', all]);
+      'other',
+    ).equals({ memberEpoch: generation, instanceId: 'old', rackId: 'west', assignment: all });
     const beat = async (): Promise<unknown> => {
       await modern.beat();
       return await old.heartbeat();

@@ -61,10 +61,10 @@ export default defineCase({
         const { replicas, isr, leader } = await stateOf(topic, partition);
         expect(
           'TOP-050',
-          [sortedIds(replicas), isr, leader],
+          { replicas: sortedIds(replicas), isr, leader },
           'replicas, ISR and leader',
           'cluster-state',
-        ).equals([wanted, unfenced, replicas[0]]);
+        ).equals({ replicas: wanted, isr: unfenced, leader: replicas[0] });
       }
     });
     await independently(context, async () => {

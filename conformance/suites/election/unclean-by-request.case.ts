@@ -35,10 +35,10 @@ export default defineCase({
     const elected = await eventualPartition(client, topic, (state) => state.leader !== -1);
     expect(
       'ELE-026',
-      [elected.leader, elected.leaderEpoch, elected.isr],
+      { leader: elected.leader, leaderEpoch: elected.leaderEpoch, isr: elected.isr },
       'leader, leader epoch and ISR',
       'cluster-state',
-    ).equals([behind.id, leaderEpoch + 1, [behind.id]]);
+    ).equals({ leader: behind.id, leaderEpoch: leaderEpoch + 1, isr: [behind.id] });
 
     await unfence(leader);
     // The partition epoch is 3 by now: two brokers were fenced, and one leader was elected.

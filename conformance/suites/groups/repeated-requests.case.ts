@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
@@ -53,11 +54,15 @@ export default defineCase({
       const joined = member.took(await client.waitFor(response, () => member.poll(pollMs)));
       expect(
         'GRP-041.2',
-        [joined.errorCode, joined.generationId, joined.leader, asList(joined.members).length],
+        {
+          errorCode: joined.errorCode,
+          generationId: joined.generationId,
+          leader: joined.leader,
+          members: asList(joined.members).length,
+        },
         'error code, generation, leader and number of members in a JoinGroup before SyncGroup',
-        ['error', 'cluster-state', 'cluster-state', 'cluster-state'],
       )
-        .equals([0, generationId, leader, leader === member.id ? members.length : 0])
+        .equals({ errorCode: NONE, generationId, leader, members: leader === member.id ? members.length : 0 })
         .orStop();
     }
 

@@ -36,10 +36,10 @@ export default defineCase({
     if (joinVersion >= skipsSince)
       expect(
         'GRP-033.1',
-        [leader, skipAssignment, ids],
+        { leader, skipAssignment, members: ids },
         'leader, skip_assignment and members',
         'cluster-state',
-      ).equals([again.id, true, [again.id, follower.id].sort()]);
+      ).equals({ leader: again.id, skipAssignment: true, members: [again.id, follower.id].sort() });
     else
       expect('GRP-033.1', [leader === again.id, ids], 'leader status and members', 'cluster-state').equals([
         false,

@@ -49,11 +49,11 @@ export default defineCase({
         const { errorCode, offset, timestamp } = await lookUpTimestamp(client, place, time);
         const what = `for the time ${time} with the log start at ${start}`;
         if (offset >= 0n) expect('IDX-008', offset, `offset ${what}`).atLeast(start);
-        expect('LOF-003', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`, [
-          'error',
-          'offset',
-          'time',
-        ]).equals([NONE, wanted.offset, wanted.timestamp]);
+        expect(
+          'LOF-003',
+          { errorCode, offset, timestamp },
+          `error code, offset and timestamp ${what}`,
+        ).equals({ errorCode: NONE, offset: wanted.offset, timestamp: wanted.timestamp });
         if (matching[0] !== wanted) evidence('deletedMatches');
       });
     }

@@ -58,11 +58,11 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
   await independently(context, async () => {
     if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) return;
     const { errorCode, offset, timestamp } = await lookUpTimestamp(client, one, offsetSpec.largest);
-    expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
-      'error',
-      'offset',
-      'time',
-    ]).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
+    expect(
+      'LOF-005.1',
+      { errorCode, offset, timestamp },
+      `error code, offset and largest timestamp ${what}`,
+    ).equals({ errorCode: NONE, offset: newest?.offset ?? -1n, timestamp: newest?.timestamp ?? -1n });
   });
 
   await context.eachExample(

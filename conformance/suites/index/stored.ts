@@ -48,8 +48,7 @@ export async function expectFound(
   const { errorCode, offset, timestamp } = await lookUpTimestamp(client, place, time);
   expect(
     wanted === undefined ? 'LOF-004' : 'LOF-003',
-    [errorCode, offset, timestamp],
+    { errorCode, offset, timestamp },
     `error code, offset and timestamp for the time ${time} ${what}`,
-    ['error', 'offset', 'time'],
-  ).equals([NONE, wanted?.offset ?? -1n, wanted?.timestamp ?? -1n]);
+  ).equals({ errorCode: NONE, offset: wanted?.offset ?? -1n, timestamp: wanted?.timestamp ?? -1n });
 }

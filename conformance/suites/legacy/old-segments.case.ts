@@ -56,7 +56,11 @@ export default defineCase({
       recordsOfPieces(pieces),
     );
     const last = all.at(-1)!;
-    expect('OLD-023', [last.magic, last.baseOffset, last.recordsCount], 'the new batch').equals([2, 19n, 2]);
+    expect(
+      'OLD-023',
+      { magic: last.magic, baseOffset: last.baseOffset, recordsCount: last.recordsCount },
+      'the new batch',
+    ).equals({ magic: 2, baseOffset: 19n, recordsCount: 2 });
     const file = await cluster.disk(cluster.nodes[0]!).read(`${topic}-0/00000000000000000000.log`);
     expect('OLD-023', file, 'the segment').equals(joinBytes([stored, last.bytes]));
   },

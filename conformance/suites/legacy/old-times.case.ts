@@ -27,8 +27,8 @@ export default defineCase({
     const now = await wallClock(client);
     const at = (times: readonly bigint[]) =>
       times.map((each) => ({ key: 'k', value: `${each}`, timestamp: now + each }));
-    // `plainMessages` and `storedWrapper` (compressed) take the format first and the base offset last. Times are relative to
-    // now.
+    // `plainMessages` and `storedWrapper` (compressed) take the format first and the base offset last. Times
+    // are relative to now.
     const segments = new Map([
       [
         timed,
@@ -68,9 +68,8 @@ export default defineCase({
     const nothing = await client.listOffset(without, 0, 0n);
     expect(
       'OLD-025',
-      [nothing.errorCode, nothing.offset, nothing.timestamp],
+      { errorCode: nothing.errorCode, offset: nothing.offset, timestamp: nothing.timestamp },
       'result for a log without timestamps',
-      ['error', 'offset', 'time'],
-    ).equals([NONE, -1n, -1n]);
+    ).equals({ errorCode: NONE, offset: -1n, timestamp: -1n });
   },
 });

@@ -29,9 +29,13 @@ export default defineCase({
       const ends = await readEndOffsets(context, topic);
       expect(
         'MARK-003.2',
-        [ends.lastStableOffset, ends.latestCommitted, ends.highWatermark],
+        {
+          lastStableOffset: ends.lastStableOffset,
+          latestCommitted: ends.latestCommitted,
+          highWatermark: ends.highWatermark,
+        },
         `last stable offset, latest offset at level 1 and high watermark of a log that starts at ${start}`,
-      ).equals([start, start, plain + 1n]);
+      ).equals({ lastStableOffset: start, latestCommitted: start, highWatermark: plain + 1n });
     }
     const marker = (await txn.end(false)).baseOffset;
     const ended = await endsOnceStable(context, topic, marker + 1n);

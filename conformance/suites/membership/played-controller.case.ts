@@ -73,10 +73,22 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
   const body = await nextHeartbeat();
   expect(
     'REG-019',
-    [body.brokerId, body.brokerEpoch, body.currentMetadataOffset, body.wantFence, body.wantShutDown],
+    {
+      brokerId: body.brokerId,
+      brokerEpoch: body.brokerEpoch,
+      currentMetadataOffset: body.currentMetadataOffset,
+      wantFence: body.wantFence,
+      wantShutDown: body.wantShutDown,
+    },
     'id, epoch, metadata offset, want_fence and want_shut_down while the last record is not committed',
   )
-    .equals([node, brokerEpochIn(quorum, node), applied, false, false])
+    .equals({
+      brokerId: node,
+      brokerEpoch: brokerEpochIn(quorum, node),
+      currentMetadataOffset: applied,
+      wantFence: false,
+      wantShutDown: false,
+    })
     .orStop();
   expect(
     'REG-019',

@@ -129,9 +129,9 @@ export default defineCase({
       ].map((type) => log.records.findLast(({ name }) => name === type));
       expect(
         'FEA-006',
-        [ofBroker?.version, created?.version, changed?.version],
+        { registerBroker: ofBroker?.version, partition: created?.version, partitionChange: changed?.version },
         `versions of the three records at level ${level}`,
-      ).equals([broker, partition, partition]);
+      ).equals({ registerBroker: broker, partition, partitionChange: partition });
       expect('FEA-006', created?.fields.directories ?? [], 'directories of the partition').equals(
         partition > 0 ? logDirs : [],
       );

@@ -34,9 +34,11 @@ export default defineCase({
       return;
     }
     const [known] = await ask(topicId, null);
-    expect('META-007', [known?.errorCode, known?.name, known?.topicId], 'response for the id', [
-      'error',
-    ]).equals([0, name, topicId]);
+    expect(
+      'META-007',
+      { errorCode: known?.errorCode, name: known?.name, topicId: known?.topicId },
+      'response for the id',
+    ).equals({ errorCode: NONE, name, topicId });
     const [unknown] = await ask(unusedId, null);
     expect('META-007', unknown?.errorCode, 'error code for an unused id').isError('UNKNOWN_TOPIC_ID');
     expect('META-007.2', unknown?.topicId, 'id in the result for an unused id').equals(unusedId);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
@@ -31,13 +32,12 @@ export default defineCase({
       });
       expect(
         'LOF-005.1',
-        [errorCode, offset, timestamp],
+        { errorCode, offset, timestamp },
         `error code, offset and timestamp with the log start at ${start}`,
-        ['error', 'offset', 'time'],
       ).oneOf(
         [
-          [0, 1n, timestamps[1]],
-          [0, BigInt(newestLeft), timestamps[newestLeft]],
+          { errorCode: NONE, offset: 1n, timestamp: timestamps[1] },
+          { errorCode: NONE, offset: BigInt(newestLeft), timestamp: timestamps[newestLeft] },
         ],
         'AMB-LOF-3',
       );

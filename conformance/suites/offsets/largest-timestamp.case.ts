@@ -34,10 +34,9 @@ export default defineCase({
       const found = await client.listOffset(topic, 0, offsetSpec.largest, { version });
       expect(
         'LOF-005.1',
-        [found.errorCode, found.offset, found.timestamp],
+        { errorCode: found.errorCode, offset: found.offset, timestamp: found.timestamp },
         `error code, offset and timestamp ${what}`,
-        ['error', 'offset', 'time'],
-      ).equals([NONE, offset, timestamp]);
+      ).equals({ errorCode: NONE, offset, timestamp });
       evidence('lookups');
     };
     await ask(-1n, -1n, 'of an empty log');

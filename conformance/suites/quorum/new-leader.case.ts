@@ -28,10 +28,10 @@ export default defineCase({
     const vote = voter.received.findLast(({ api }) => api === 'Vote')?.partition ?? {};
     expect(
       'QUO-079',
-      [vote.preVote, vote.replicaEpoch, vote.replicaId],
+      { preVote: vote.preVote, replicaEpoch: vote.replicaEpoch, replicaId: vote.replicaId },
       'pre_vote, epoch and candidate of the last Vote',
     )
-      .equals([false, epoch, voter.node])
+      .equals({ preVote: false, replicaEpoch: epoch, replicaId: voter.node })
       .orStop();
 
     // This voter has all records of earlier epochs, and so has a majority.

@@ -87,16 +87,22 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { body = {}, partition = {} } = (await quorum.next(leader, 'Fetch')) ?? {};
   expect(
     'QUO-086',
-    [
-      body.clusterId,
-      partition.currentLeaderEpoch,
-      partition.replicaDirectoryId,
-      partition.fetchOffset,
-      partition.lastFetchedEpoch,
-    ],
+    {
+      clusterId: body.clusterId,
+      currentLeaderEpoch: partition.currentLeaderEpoch,
+      replicaDirectoryId: partition.replicaDirectoryId,
+      fetchOffset: partition.fetchOffset,
+      lastFetchedEpoch: partition.lastFetchedEpoch,
+    },
     'cluster id, epoch, directory, offset and last epoch of the first Fetch',
   )
-    .equals([clusterId, quorum.epoch, directoryId, log.end.endOffset, log.end.epoch])
+    .equals({
+      clusterId,
+      currentLeaderEpoch: quorum.epoch,
+      replicaDirectoryId: directoryId,
+      fetchOffset: log.end.endOffset,
+      lastFetchedEpoch: log.end.epoch,
+    })
     .orStop();
 
   log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), committedKey, changedValue));

@@ -71,16 +71,22 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
   const epoch = Number(partition.replicaEpoch);
   expect(
     'QUO-072',
-    [
-      partition.replicaId,
-      body.voterId,
-      partition.voterDirectoryId,
-      partition.lastOffsetEpoch,
-      partition.lastOffset,
-    ],
+    {
+      replicaId: partition.replicaId,
+      voterId: body.voterId,
+      voterDirectoryId: partition.voterDirectoryId,
+      lastOffsetEpoch: partition.lastOffsetEpoch,
+      lastOffset: partition.lastOffset,
+    },
     'candidate, voter, its directory and end of the log in the Vote after a granted pre-vote',
   )
-    .equals([node, first.id, first.directoryId, log.end.epoch, log.end.endOffset])
+    .equals({
+      replicaId: node,
+      voterId: first.id,
+      voterDirectoryId: first.directoryId,
+      lastOffsetEpoch: log.end.epoch,
+      lastOffset: log.end.endOffset,
+    })
     .orStop();
   await expectQuorumStateFile(context, 'of a candidate', { epoch, field: 'votedId', id: node });
   const rival = {
@@ -164,9 +170,20 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   const { name, fields = {} } = log.records[before] ?? {};
   expect(
     'QUO-084',
-    [name, fields.leaderId, nodeIdsOf(fields.voters, 'voterId'), nodeIdsOf(fields.grantingVoters, 'voterId')],
+    {
+      type: name,
+      leaderId: fields.leaderId,
+      voters: nodeIdsOf(fields.voters, 'voterId'),
+      grantingVoters: nodeIdsOf(fields.grantingVoters, 'voterId'),
+    },
     'type, leader, voters and granting voters of the first record of the epoch',
-  ).equals(['LEADER_CHANGE', node, sortedIds([node, first.id, second.id]), sortedIds([node, first.id])]);
+    'other',
+  ).equals({
+    type: 'LEADER_CHANGE',
+    leaderId: node,
+    voters: sortedIds([node, first.id, second.id]),
+    grantingVoters: sortedIds([node, first.id]),
+  });
 }
 
 /**
@@ -324,9 +341,13 @@ export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum
     (await second.sender.vote({ ...ballot, replicaDirectoryId })).partition.voteGranted;
   expect(
     'QUO-055',
-    [await grants(second.directoryId), await grants(other), await grants(second.directoryId)],
+    {
+      candidate: await grants(second.directoryId),
+      otherDirectory: await grants(other),
+      candidateAgain: await grants(second.directoryId),
+    },
     'votes for a candidate, its id with another directory, and the candidate again',
-  ).equals([true, false, true]);
+  ).equals({ candidate: true, otherDirectory: false, candidateAgain: true });
   await expectQuorumStateFile(context, 'after a vote', { epoch: epoch + 1, field: 'votedId', id: second.id });
   await expectPreVotes(context, quorum, epoch + 1, 'a voter that has voted');
 
@@ -339,12 +360,12 @@ export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum
     ).errorCode;
   expect(
     'QUO-053',
-    [
-      await begin({}, { voterId: first.id }),
-      await begin({ voterDirectoryId: other }, {}),
-      await begin({}, {}),
-    ],
+    {
+      otherVoter: await begin({}, { voterId: first.id }),
+      otherDirectory: await begin({ voterDirectoryId: other }, {}),
+      thisVoter: await begin({}, {}),
+    },
     'error codes of BeginQuorumEpoch for another voter, another directory, and this voter',
     'error',
-  ).equals([INVALID_VOTER_KEY, INVALID_VOTER_KEY, NONE]);
+  ).equals({ otherVoter: INVALID_VOTER_KEY, otherDirectory: INVALID_VOTER_KEY, thisVoter: NONE });
 }

@@ -239,15 +239,22 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
   const { body = {}, partition = {} } = announced()[1] ?? {};
   expect(
     'QUO-082',
-    [
-      partition.leaderId,
-      partition.leaderEpoch,
-      body.voterId,
-      partition.voterDirectoryId,
-      asList(body.leaderEndpoints).length,
-    ],
+    {
+      leaderId: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
+      voterId: body.voterId,
+      voterDirectoryId: partition.voterDirectoryId,
+      endpoints: asList(body.leaderEndpoints).length,
+    },
     'leader, epoch, voter, its directory and number of endpoints in the second BeginQuorumEpoch to the silent voter',
-  ).equals([node, epoch, second.id, second.directoryId, 1]);
+    'other',
+  ).equals({
+    leaderId: node,
+    leaderEpoch: epoch,
+    voterId: second.id,
+    voterDirectoryId: second.directoryId,
+    endpoints: 1,
+  });
 
   // An observer is no part of a majority.
   const ended = async (): Promise<readonly Tree[]> => {

@@ -80,10 +80,10 @@ export default defineCase({
       const { errorCode, isr, partitionEpoch } = await alter(version, topic, [leader]);
       expect(
         'STM-035',
-        [errorCode, isr, partitionEpoch],
+        { errorCode, isr, partitionEpoch },
         `error code, ISR and partition epoch of version ${version}`,
-        ['error'],
-      ).equals([NONE, [leader], 1]);
+        'other',
+      ).equals({ errorCode: NONE, isr: [leader], partitionEpoch: 1 });
       expect('STM-035', (await readStateZnode(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
     });
     await independently(context, async () => {

@@ -33,10 +33,19 @@ export default defineCase({
       );
       expect(
         'TXN-017.1',
-        [row.transactionState, row.producerId, row.producerEpoch, row.transactionTimeoutMs],
+        {
+          transactionState: row.transactionState,
+          producerId: row.producerId,
+          producerEpoch: row.producerEpoch,
+          transactionTimeoutMs: row.transactionTimeoutMs,
+        },
         `state, producer id, epoch and timeout after ${step}`,
-        ['other', 'other'],
-      ).equals([state, producer.producerId, producer.producerEpoch, timeoutMs]);
+      ).equals({
+        transactionState: state,
+        producerId: producer.producerId,
+        producerEpoch: producer.producerEpoch,
+        transactionTimeoutMs: timeoutMs,
+      });
       if (state === 'Ongoing')
         expect('TXN-017.1', row.partitions, `partitions after ${step}`).equals(
           partitions.map((partition) => `${topic}-${partition}`),

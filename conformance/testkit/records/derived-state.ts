@@ -47,9 +47,9 @@ export async function expectReplicaState(
         : ends.logStartOffset;
     expect(
       id,
-      [start, ends.lastStableOffset, ends.highWatermark],
+      { logStartOffset: start, lastStableOffset: ends.lastStableOffset, highWatermark: ends.highWatermark },
       `log start offset, last stable offset and high watermark ${what}`,
-    ).equals([logStartOffset, stable, endOffsetAfter(log)]);
+    ).equals({ logStartOffset, lastStableOffset: stable, highWatermark: endOffsetAfter(log) });
   });
 
   await context.eachExample(
@@ -123,8 +123,8 @@ export async function expectProducers(
 }
 
 /**
- * Checks a leader like `expectReplicaState`, and also that it finds records by their times, and the ends of its
- * epochs.
+ * Checks a leader like `expectReplicaState`, and also that it finds records by their times, and the ends of
+ * its epochs.
  */
 export async function expectLeaderState(
   context: CaseContext,
