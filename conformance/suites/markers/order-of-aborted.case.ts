@@ -24,8 +24,10 @@ export default defineCase({
 
     const { partition } = await client.fetch(topic, 0, 0n, { isolationLevel: 1 });
     const firstOffsets = asList(partition.abortedTransactions).map(({ firstOffset }) => Number(firstOffset));
-    expect('MARK-033', firstOffsets, 'first offsets of the aborted transactions', 'records').equals(
-      firstOffsets.toSorted((one, other) => one - other),
-    );
+    // Other cases check that the list is complete. With fewer than two entries it shows no order.
+    expect('MARK-033', firstOffsets, 'first offsets of the aborted transactions', {
+      compares: 'records',
+      isVacuous: firstOffsets.length < 2,
+    }).equals(firstOffsets.toSorted((one, other) => one - other));
   },
 });
