@@ -3,12 +3,12 @@
  * session and settings. In its placeholders, `@name` is something that the sequence has named, and `$name` a
  * value from earlier responses.
  */
+
 import { asList } from '../../driver/client/destinations.ts';
+import { configSources } from '../../testkit/admin/configs.ts';
 import { deleteTopics, step } from './fixtures.ts';
 import type { Sender } from './sender.ts';
 import type { RequestStep } from './templates.ts';
-
-const dynamicGroupConfig = 8;
 
 /** Removes the topics, groups, settings and tokens that a sequence has made. */
 export async function removeAll(sender: Sender, names: readonly string[]): Promise<void> {
@@ -44,7 +44,7 @@ async function removalsOf(name: string, sender: Sender): Promise<RequestStep[]> 
       )
     : {};
   const own = asList(asList(results)[0]?.configs).filter(
-    ({ configSource }) => configSource === dynamicGroupConfig,
+    ({ configSource }) => configSource === configSources.group,
   );
   const leave = members.get(name)?.isClassic
     ? step('LeaveGroup', { groupId: name })

@@ -2,6 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   changeConfigs,
+  configSources,
   createWithSomeSetting,
   SET,
   TOPIC,
@@ -62,7 +63,12 @@ export default defineCase({
       'no settings',
       'error',
     ).equals([NONE]);
-    await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
+    await waitForConfig(
+      client,
+      'CFG-009',
+      [TOPIC, topic, 'retention.ms'],
+      (row) => row.configSource !== configSources.topic,
+    );
     expect(
       'CFG-009',
       await topicConfigValues(client, topic, keys),

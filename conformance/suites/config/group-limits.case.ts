@@ -1,6 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { changeConfigs, describeConfigs, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import {
+  changeConfigs,
+  configSources,
+  describeConfigs,
+  SET,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { expectLimits, fileAtLimits, type Trial, trialsAtLimits, trialsOf } from './limits.ts';
 
@@ -51,12 +57,11 @@ export default defineCase({
     expect('CFG-042', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-042', [GROUP, group, interval], '2000');
     const entries = await describeConfigs(client, GROUP, group);
-    // The source 8 is a setting of the group, 4 server.properties, and 5 the default.
     for (const [name, value, source] of [
-      [interval, '2000', 8],
-      [timeout, '20000', 4],
-      ['share.session.timeout.ms', '45000', 5],
-      ['share.isolation.level', 'read_uncommitted', 5],
+      [interval, '2000', configSources.group],
+      [timeout, '20000', configSources.file],
+      ['share.session.timeout.ms', '45000', configSources.default],
+      ['share.isolation.level', 'read_uncommitted', configSources.default],
     ] as const) {
       const what = `value, source, read_only and is_sensitive of ${name}`;
       expect('CFG-042', shown(entries.get(name)), what).equals([value, source, false, false]);

@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import {
   APPEND,
   changeConfigs,
+  configSources,
   DELETE,
   describeConfigs,
   requireSettings,
@@ -45,10 +46,10 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const fresh = (await describeConfigs(client, TOPIC, topic, ['cleanup.policy'])).get('cleanup.policy');
-    // The steps expect Kafka's default, `delete`. So neither server.properties (source 4) nor the topic
-    // (source 1) may set the policy otherwise.
-    const chosen = fresh?.configSource === 4 && fresh.value !== 'delete';
-    if (chosen || fresh?.configSource === 1)
+    // The steps expect Kafka's default, `delete`. So neither server.properties nor the topic may set the
+    // policy otherwise.
+    const chosen = fresh?.configSource === configSources.file && fresh.value !== 'delete';
+    if (chosen || fresh?.configSource === configSources.topic)
       untestable('a new topic on this broker lacks the default policy of Kafka');
     const changeList = async (): Promise<void> => {
       for (const [operation, value, list] of steps) {

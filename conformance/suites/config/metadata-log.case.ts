@@ -1,7 +1,14 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
-import { changeConfigs, DELETE, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
+import {
+  changeConfigs,
+  configSources,
+  DELETE,
+  SET,
+  TOPIC,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
 import { readBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';
 
@@ -55,7 +62,12 @@ export default defineCase({
       const codes = await changeConfigs(client, [[TOPIC, topic, change]]);
       expect('CFG-026', codes, 'error codes', 'error').equals([NONE]).orStop();
     }
-    await waitForConfig(client, 'CFG-007', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
+    await waitForConfig(
+      client,
+      'CFG-007',
+      [TOPIC, topic, 'retention.ms'],
+      (row) => row.configSource !== configSources.topic,
+    );
     let records: unknown[] = [];
     await cluster.restart(cluster.nodes[0]!, 'clean', async (disk) => {
       records = await configRecords(disk, topic);

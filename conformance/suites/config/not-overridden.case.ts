@@ -1,8 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
-
-/** The source DYNAMIC_TOPIC_CONFIG. */
-const ofTheTopic = 1;
+import { configSources, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/not-overridden',
@@ -16,7 +13,7 @@ export default defineCase({
     const entries = [...(await describeConfigs(client, TOPIC, topic)).values()];
     if (entries.length === 0) untestable('DescribeConfigs lists no configuration of a topic');
     const overrides = entries
-      .filter(({ configSource }) => configSource === ofTheTopic)
+      .filter(({ configSource }) => configSource === configSources.topic)
       .map(({ name }) => name);
     // Only a topic with an override shows that the broker tells sources apart.
     expect('CFG-017.2', overrides, 'overrides reported for a topic that has none', {
@@ -30,6 +27,8 @@ export default defineCase({
     });
     const own = (await describeConfigs(client, TOPIC, other)).get('retention.ms');
     if (own?.value === '123456789')
-      expect('CFG-017.2', own.configSource, 'source of a value that CreateTopics has set').equals(ofTheTopic);
+      expect('CFG-017.2', own.configSource, 'source of a value that CreateTopics has set').equals(
+        configSources.topic,
+      );
   },
 });

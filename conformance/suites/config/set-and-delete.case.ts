@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import { sideIssue } from '../../driver/checks/meaning.ts';
 import {
   changeConfigs,
+  configSources,
   createWithSomeSetting,
   DELETE,
   SET,
@@ -48,13 +49,15 @@ export default defineCase({
     const entry = await untilConfig(
       client,
       [TOPIC, topic, 'retention.ms'],
-      (row) => row?.configSource !== 1 && row?.value === byDefault,
+      (row) => row?.configSource !== configSources.topic && row?.value === byDefault,
     );
     const deleted = expect('CFG-007.1', entry?.value, 'retention.ms after DELETE', sideIssue).equals(
       byDefault,
     );
     if (deleted.passed)
-      expect('CFG-017.2', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
+      expect('CFG-017.2', entry?.configSource, 'source of retention.ms after DELETE').notEquals(
+        configSources.topic,
+      );
 
     expect(
       'CFG-007.2',

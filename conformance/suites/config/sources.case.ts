@@ -7,6 +7,7 @@ import {
   type Change,
   changeConfigs,
   clusterDefaultResource,
+  configSources,
   DELETE,
   describeConfigs,
   requireSettings,
@@ -50,9 +51,14 @@ export default defineCase({
     const atFirst = await untilConfig(client, [TOPIC, topic, name], () => true);
     const fromFile = config[broker];
     const firstValue = fromFile ?? String(atFirst?.value);
-    const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
+    const firstSource =
+      fromFile === undefined && atFirst?.configSource !== configSources.file
+        ? configSources.default
+        : configSources.file;
     const others = await defaultsOfAll(client);
-    const hasDefault = others.some(([setting, , source]) => setting === broker && source === 3);
+    const hasDefault = others.some(
+      ([setting, , source]) => setting === broker && source === configSources.clusterDefault,
+    );
     if (hasDefault && fromFile === undefined) untestable(`the cluster has a default for ${broker} already`);
     expect('CFG-022.2', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
@@ -81,41 +87,43 @@ export default defineCase({
 
     await inForce(topic, firstValue, firstSource);
     await setBrokerConfigs(client, clusterDefaultResource, { [broker]: '800000' });
-    await inForce(topic, '800000', 3);
+    await inForce(topic, '800000', configSources.clusterDefault);
     await client.createTopic(other, { subjectDefaults: true });
     const elsewhere = await untilConfig(client, [TOPIC, other, name], (row) => row?.value === '800000');
     expect('CFG-022.1', elsewhere?.value, 'a topic that was created afterwards').equals('800000');
     const added = (await defaultsOfAll(client)).filter(
       ([setting]) => !others.some(([old]) => old === setting),
     );
-    expect('CFG-022.2', added, 'new settings of all brokers').equals([[broker, '800000', 3]]);
-    const notForAll = others.filter(([, , source]) => source !== 3);
+    expect('CFG-022.2', added, 'new settings of all brokers').equals([
+      [broker, '800000', configSources.clusterDefault],
+    ]);
+    const notForAll = others.filter(([, , source]) => source !== configSources.clusterDefault);
     expect('CFG-022.2', notForAll, 'settings of all brokers that were made elsewhere').equals([]);
     await setBrokerConfigs(client, Number(node), { [broker]: '700000' });
-    await inForce(topic, '700000', 2);
+    await inForce(topic, '700000', configSources.broker);
     await change(TOPIC, topic, [name, SET, '600000']);
-    const entry = await inForce(topic, '600000', 1);
+    const entry = await inForce(topic, '600000', configSources.topic);
     const below =
       fromFile === undefined
         ? synonymsOf(atFirst)
         : [
-            [broker, fromFile, 4],
-            [broker, kafkaDefault, 5],
+            [broker, fromFile, configSources.file],
+            [broker, kafkaDefault, configSources.default],
           ];
     expect('CFG-018.1', synonymsOf(entry), 'all synonyms, in the order of precedence').equals([
-      [name, '600000', 1],
-      [broker, '700000', 2],
-      [broker, '800000', 3],
+      [name, '600000', configSources.topic],
+      [broker, '700000', configSources.broker],
+      [broker, '800000', configSources.clusterDefault],
       ...below,
     ]);
     const bare = await describeConfigs(client, TOPIC, topic, [name]);
     expect('CFG-052', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
 
     await change(TOPIC, topic, [name, DELETE, null]);
-    await inForce(topic, '700000', 2);
+    await inForce(topic, '700000', configSources.broker);
     await change(BROKER, node, [broker, DELETE, null]);
-    await inForce(topic, '800000', 3);
-    await change(BROKER, '', [broker, DELETE, null]);
+    await inForce(topic, '800000', configSources.clusterDefault);
+    await change(BROKER, clusterDefaultResource, [broker, DELETE, null]);
     await inForce(topic, firstValue, firstSource);
   },
 });

@@ -5,6 +5,7 @@ import {
   type Change,
   changeConfigs,
   clusterDefaultResource,
+  configSources,
   createWithSomeSetting,
   describeConfigs,
   SET,
@@ -27,7 +28,7 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, axis, topicName, untestable }) {
-    // Change a setting of a topic, of a broker (source 2) and of all brokers (source 3), and restart.
+    // Change a setting of a topic, of a broker and of all brokers, and restart.
     const topic = topicName();
     const node = cluster.nodes[0]!;
     const setting = await createWithSomeSetting(client, topic, { subjectDefaults: true });
@@ -49,7 +50,7 @@ export default defineCase({
         (row) => row?.value === '7654321',
       );
       const shown = [retention?.value, retention?.configSource];
-      expect('CFG-015', shown, 'default of all brokers').equals(['7654321', 3]);
+      expect('CFG-015', shown, 'default of all brokers').equals(['7654321', configSources.clusterDefault]);
     }
     const own = await describeConfigs(client, TOPIC, topic, [setting]);
     expect('CFG-015', own.get(setting)?.value, 'the setting of the topic').equals('8000');
@@ -57,7 +58,7 @@ export default defineCase({
     const broker = (await describeConfigs(client, BROKER, String(node), [backoff])).get(backoff);
     expect('CFG-015', [broker?.value, broker?.configSource], 'the setting of the broker').equals([
       '12345',
-      2,
+      configSources.broker,
     ]);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
+import { configSources, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 
 const unlimited = '9223372036854775807';
 
@@ -22,7 +22,7 @@ export default defineCase({
       expect('CFG-034', entries.has(name), `${name} is listed`).equals(true);
     }
     const bound = entries.get('message.timestamp.after.max.ms');
-    if (bound?.configSource === 5)
+    if (bound?.configSource === configSources.default)
       expect('CFG-034', bound.value, 'default of message.timestamp.after.max.ms').equals(unlimited);
   },
 });

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
+import { BROKER, configSources, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -22,7 +22,6 @@ const configs: Readonly<Record<string, Readonly<Record<string, string | { readon
     'segment.bytes': { setting: 'transaction.state.log.segment.bytes' },
   },
 };
-const setForTopic = 1;
 
 export default defineCase({
   id: 'controller/internal-topics',
@@ -61,7 +60,7 @@ export default defineCase({
       const entry = ofTopic.get(key);
       expect('TOP-056', [entry?.value, entry?.configSource], `value and source of ${key}`).equals([
         value,
-        setForTopic,
+        configSources.topic,
       ]);
     });
   },

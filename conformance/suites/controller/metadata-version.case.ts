@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const name = 'metadata.version';
+const levelOfRelease39 = 21;
 
 export default defineCase({
   id: 'controller/metadata-version',
@@ -20,6 +21,9 @@ export default defineCase({
       ((features ?? []) as readonly Tree[]).find((row) => row.name === name)?.[field];
     const supported = levelIn(answer.supportedFeatures, 'maxVersion');
     const finalized = levelIn(answer.finalizedFeatures, 'maxVersionLevel');
-    expect('TOP-041', [supported, finalized], 'supported and finalized level').equals([21, 21]);
+    expect('TOP-041', { supported, finalized }, 'supported and finalized level').equals({
+      supported: levelOfRelease39,
+      finalized: levelOfRelease39,
+    });
   },
 });

@@ -5,7 +5,15 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, changeConfigs, DELETE, describeConfigs, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import {
+  BROKER,
+  changeConfigs,
+  configSources,
+  DELETE,
+  describeConfigs,
+  SET,
+  TOPIC,
+} from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { onlyPartition } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
@@ -206,14 +214,13 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
   expect('ELE-031', await update(1, upgrade), 'error code when the feature is switched on')
     .isError('NONE')
     .orStop();
-  const clusterDefault = 3;
   const inForce = await client.eventually(
     async () => (await describeConfigs(client, BROKER, node, [minIsr])).get(minIsr),
-    (entry) => entry?.configSource === clusterDefault && entry.value === '1',
+    (entry) => entry?.configSource === configSources.clusterDefault && entry.value === '1',
     { onlyFor: 'ELE-031' },
   );
   expect('ELE-031', [inForce?.value, inForce?.configSource], 'minimum of the broker and its source').equals([
     '1',
-    clusterDefault,
+    configSources.clusterDefault,
   ]);
 }

@@ -9,6 +9,7 @@ export default defineCase({
   why: `A READ_COMMITTED consumer that waits at the last stable offset has to be notified by the marker.`,
   checks: ['MARK-023'],
   apis: transactionApis,
+  // The marker alone has fewer than 150 bytes, so the transaction's records must count too.
   axes: { committed: [true, false], minBytes: [1, 150] },
   minEvidence: { woken: 1 },
 

@@ -3,7 +3,12 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { assignedTopic } from '../../testkit/admin/topics.ts';
 import { onlyPartition } from '../../testkit/cluster/brokers.ts';
-import { ControllerConnection, metadataFetch, untilQuorumLeader } from '../../testkit/cluster/controllers.ts';
+import {
+  ControllerConnection,
+  metadataFetch,
+  observerId,
+  untilQuorumLeader,
+} from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeMetadataLog, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
@@ -167,7 +172,8 @@ async function copyLog(
       lastFetchedEpoch: log.end.epoch,
     };
     const { records } =
-      onlyPartition((await controller.call('Fetch', metadataFetch(99, position, {}))).responses) ?? {};
+      onlyPartition((await controller.call('Fetch', metadataFetch(observerId, position, {}))).responses) ??
+      {};
     if (records instanceof Uint8Array) log.copy(records);
     return log.end.endOffset;
   };

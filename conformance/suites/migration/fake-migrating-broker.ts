@@ -81,6 +81,7 @@ export class FakeMigratingBroker {
 
   /** Registers the same process each time, and returns the error code. */
   async register(): Promise<unknown> {
+    // Level 21 is that of release 3.9, the last one that migrates.
     const features = [{ name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 21 }];
     return (await this.broker.register('first', { isMigratingZkBroker: true, features })).errorCode;
   }

@@ -1,5 +1,6 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { configSources } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { expectFields, fieldValues, onlyValues } from './response-fields.ts';
 
@@ -64,7 +65,7 @@ export default defineCase({
       { topics: [{ configs: own }] },
       {
         'topics.configs.value': ['123456789'],
-        'topics.configs.configSource': [1],
+        'topics.configs.configSource': [configSources.topic],
         'topics.configs.readOnly': [false],
         'topics.configs.isSensitive': [false],
       },

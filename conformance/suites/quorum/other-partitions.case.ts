@@ -4,6 +4,7 @@ import {
   ControllerConnection,
   metadataFetch,
   metadataTopic,
+  observerId,
   untilQuorumLeader,
 } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
@@ -19,7 +20,7 @@ const requests = [
   ['QUO-050', 'Vote', ofLog({ replicaId: 99, preVote: true }), 'INVALID_REQUEST'],
   ['QUO-050', 'BeginQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
   ['QUO-050', 'EndQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
-  ['QUO-076', 'Fetch', metadataFetch(99, {}, {}), 'INVALID_REQUEST'],
+  ['QUO-076', 'Fetch', metadataFetch(observerId, {}, {}), 'INVALID_REQUEST'],
   ['QUO-094', 'DescribeQuorum', ofLog({}), 'UNKNOWN_TOPIC_OR_PARTITION'],
 ] as const;
 

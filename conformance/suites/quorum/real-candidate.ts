@@ -15,7 +15,7 @@ import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { removeVoterRequest } from '../../testkit/admin/voter-administrator.ts';
-import { ControllerConnection, metadataFetch } from '../../testkit/cluster/controllers.ts';
+import { ControllerConnection, metadataFetch, observerId } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sortedIds } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -220,7 +220,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   const observer = await ControllerConnection.open(context, node);
   const held = await observer.callDuring(
     'Fetch',
-    metadataFetch(99, position, { maxWaitMs: 5_000 }),
+    metadataFetch(observerId, position, { maxWaitMs: 5_000 }),
     async () => {
       await client.sleep(100);
       await quorum.lead(first);

@@ -14,7 +14,7 @@ import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { newTopic } from '../../testkit/admin/topics.ts';
-import { metadataFetch } from '../../testkit/cluster/controllers.ts';
+import { metadataFetch, observerId } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { type FakeQuorum, fetchTimeoutMs, nodeIdsOf } from '../../testkit/peers/fake-quorum.ts';
@@ -80,7 +80,7 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
       fetchOffset: endOffset,
       highWatermark,
     };
-    const answer = await quorum.controller.call('Fetch', metadataFetch(99, position, { maxWaitMs }));
+    const answer = await quorum.controller.call('Fetch', metadataFetch(observerId, position, { maxWaitMs }));
     expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').isError('NONE');
     return (await client.now()).monotonicMs - monotonicMs;
   };
@@ -101,7 +101,7 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
 
 /**
  * While nothing commits, the leader must decide each request as if its earlier, uncommitted changes were
- * made.
+ * made. The topic `a.b` stays for `loseChanges`.
  */
 export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   await awaitErrorCodes(
@@ -136,7 +136,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
       'error codes of changes that build on each other',
       'error',
     )
-    .equals(changes.map(() => 0));
+    .equals(changes.map(() => NONE));
   context
     .expect(
       'QUO-089',

@@ -1,12 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
+import { configSources, describeConfigs, TOPIC } from '../../testkit/admin/configs.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 const hourMs = 3_600_000n;
 const setting = 'message.timestamp.after.max.ms';
-/** The source of a value that neither the topic nor the broker sets. */
-const DEFAULT_CONFIG = 5;
 
 export default defineCase({
   id: 'validation/future-default',
@@ -21,7 +19,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const source = (await describeConfigs(client, TOPIC, topic, [setting])).get(setting)?.configSource;
-    if (source !== DEFAULT_CONFIG) untestable(`the subject does not use the default of ${setting}`);
+    if (source !== configSources.default) untestable(`the subject does not use the default of ${setting}`);
     const now = await wallClock(client);
     await context.eachExample([hourMs + 60_000n, 48n * hourMs], async (ahead) => {
       const what = `a record ${ahead} ms ahead`;

@@ -25,6 +25,18 @@ export const BROKER = 4;
 /** The name of the broker resource that holds the defaults of all brokers. */
 export const clusterDefaultResource = '';
 
+/** The values of `configSource` in DescribeConfigs, which say where a setting was made. */
+export const configSources = {
+  topic: 1,
+  broker: 2,
+  clusterDefault: 3,
+  /** server.properties. */
+  file: 4,
+  /** Nowhere: the value is the built-in default. */
+  default: 5,
+  group: 8,
+} as const;
+
 /** Operations. */
 export const SET = 0;
 export const DELETE = 1;

@@ -111,6 +111,9 @@ export async function controllerOf(client: Client): Promise<number> {
   return (await client.call('Metadata', client.version('Metadata', 12), { topics: [] })).controllerId ?? -1;
 }
 
+/** An id that no node has. The leader treats a Fetch with it as that of an observer. */
+export const observerId = 99;
+
 /** A Fetch of the metadata log by a node; `partition` and `request` replace fields. */
 export function metadataFetch(
   replicaId: number,
