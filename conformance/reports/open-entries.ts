@@ -54,8 +54,8 @@ function settledBy(
     const now = results.get(nameOf(before));
     return changeOf({ id, test: nameOf(before), before, passes }, now ? [now] : []).state === 'fixed';
   };
-  const { features, cuts } = assess(later);
-  const ranAll = later.header.invocation.argv[0] === 'run' && cuts.length === 0;
+  const { features, whyPartial } = assess(later);
+  const ranAll = later.header.invocation.argv[0] === 'run' && whyPartial.length === 0;
   const absent = features.flatMap(({ feature, isAbsent }) => (isAbsent ? [feature] : []));
   return (failure, before) => {
     const { requirement = '', consequence } = failure;

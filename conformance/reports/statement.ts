@@ -229,7 +229,7 @@ function offeredItems(items: readonly Item[], features: readonly FeatureResult[]
 /** Writes the opening paragraph of the statement, with the score and the counts of requirements. */
 function summaryOf(
   report: Report,
-  { cuts, features }: Assessment,
+  { whyPartial, features }: Assessment,
   items: readonly Item[],
   crashes: number,
 ): string {
@@ -239,7 +239,7 @@ function summaryOf(
   const notOffered = items.length - offered.length;
 
   return [
-    `Score: ${scoreLine(report, cuts)}.`,
+    `Score: ${scoreLine(report, whyPartial)}.`,
     ...(isOfLibrary(report)
       ? [`The subject is a library with ${counted(header.subject.claims.capabilities.length, 'operation')}.`]
       : []),

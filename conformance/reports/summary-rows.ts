@@ -1,6 +1,13 @@
 /**
  * Builds the rows of a summary, such as `Tests`, `Score` and `Data`. The terminal has only those that say
  * what the run has found, in words that the tutorial explains. HTML and Markdown have more.
+ *
+ *     Tests     1 passed
+ *     Score     1 of 2,288 tests for Kafka 4.3.1 (protocol, isr), in a partial run (--select)
+ *     Data      Acknowledged records survived. After kill: 17 records read back.
+ *
+ * The *core faults* are those that expose bugs of the core mechanisms, such as a killed leader. The *stages*
+ * are the steps in which the guide "Build a broker" adds APIs.
  */
 
 import { attemptsOf } from '../judging/attempts.ts';
@@ -39,7 +46,7 @@ export function summaryRows(report: Report): SummaryRow[] {
   const assessment = assessmentOfReport(report);
   return labelledRows({
     Tests: [totalsText(cases), wrongAnswersText(cases)],
-    Score: scoreLine(report, assessment.cuts),
+    Score: scoreLine(report, assessment.whyPartial),
     Clients: blockingApiText(identity.apiVersions, claims.features, summary.clients),
     Data: dataText(report),
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
@@ -55,6 +62,7 @@ export function reportRows(report: Report): SummaryRow[] {
     ...summaryRows(report),
     ...labelledRows({
       Faults: [...coreFaultLines(assessment, report), roundsText(report.cases)],
+      // The next stage is suggested only when the earlier ones pass.
       Stage: !isReadyMade(report) && assessment.nextStage?.isReached && assessment.nextStage.text,
     }),
   ];
@@ -90,6 +98,7 @@ function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report)
       .map(({ name }) => name)
       .join(', ')}`;
 
+  // A subject that ktck cannot restart would not have got these faults with more time either.
   const lacksTime = summary.leftOut && header.subject.claims.capabilities.includes('restart');
   return [
     lineOf('passed', 'passed'),
@@ -101,14 +110,17 @@ function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report)
 
 /** Counts the rounds of faults that were completed. A result has only those of the attempt that it shows. */
 function roundsText(cases: readonly CaseResult[]): string | undefined {
+  // `vacuity.got` has the counters of a result's evidence.
   const withRounds = cases.filter(({ isDrawn, vacuity }) => isDrawn && vacuity.got.rounds);
   const count = withRounds.reduce((sum, { vacuity }) => sum + vacuity.got.rounds!, 0);
   if (count === 0) return undefined;
 
-  const hasOthers = withRounds.flatMap(attemptsOf).some(({ firstRound }) => firstRound !== undefined);
+  const hasUncountedRounds = withRounds
+    .flatMap(attemptsOf)
+    .some(({ firstRound }) => firstRound !== undefined);
   const isTooShort = count === 1 && withRounds[0]!.verdict === 'pass';
   const remark = isTooShort ? ', although most bugs need several in a row' : '';
-  return `random faults under load: ${hasOthers ? 'at least ' : ''}${count}${remark}`;
+  return `random faults under load: ${hasUncountedRounds ? 'at least ' : ''}${count}${remark}`;
 }
 
 /**

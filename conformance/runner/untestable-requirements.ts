@@ -2,8 +2,9 @@
  * Tells a user before the first run which requirements of the profile `isr` (Kafka's replication with in-sync
  * replicas) the broker cannot be shown to meet, grouped by what it lacks for their cases.
  *
- * Only certain cases can meet such a requirement (`decidingCases`). A case may still find at run time that
- * the broker lacks something, so a run can leave more requirements untested.
+ * Only a case that is known to fail on a broker with that bug can meet a requirement. `decidingCases` has a
+ * list of them for each such bug, and at least one case of any list must run. A case may still find at run
+ * time that the broker lacks something, so a run can leave more requirements untested.
  */
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { type CaseOutline, zooKeeperFormOf } from '../case.ts';
@@ -13,7 +14,7 @@ import { decidingCases } from '../judging/verdict/deciding-cases.ts';
 import { lackOf, outlineFor } from './case-needs.ts';
 
 /** Names the first API of the case that the broker does not serve in the needed version. */
-export type MissingApi = (form: CaseOutline) => string | undefined;
+export type MissingApi = (outline: CaseOutline) => string | undefined;
 
 /** Returns why the case cannot meet the requirement on this subject, or `undefined` if it can. */
 function lackFor(
@@ -22,12 +23,12 @@ function lackFor(
   subject: Subject,
   missingApi: MissingApi,
 ): string | undefined {
-  const form = outlineFor(definition, subject);
-  // A case may have a fallback, a less demanding form for subjects that lack something. If that cannot meet
+  const chosen = outlineFor(definition, subject);
+  // A case may have a fallback, a less demanding `run` for subjects that lack something. If that cannot meet
   // the requirement, the needs of the full case count.
   const isWeaker =
-    form !== definition && (!form.checks.includes(id) || definition.fallback?.cannotMeet?.includes(id));
-  const needed = isWeaker ? definition : form;
+    chosen !== definition && (!chosen.checks.includes(id) || definition.fallback?.cannotMeet?.includes(id));
+  const needed = isWeaker ? definition : chosen;
   const api = missingApi(needed);
   return api === undefined ? lackOf(needed, subject) : `the broker does not serve ${api}`;
 }
@@ -44,11 +45,11 @@ export function untestableLines(
     (id) => requirements[id].profile === 'isr' && isEnforced(requirements[id], claims),
   );
   const untestable = ids.flatMap((id) => {
-    const named = (decidingCases[id] ?? []).flat();
-    const cases = [...named.map(zooKeeperFormOf), ...named].flatMap((caseId) => byId.get(caseId) ?? []);
+    const caseIds = (decidingCases[id] ?? []).flat();
+    const cases = [...caseIds.map(zooKeeperFormOf), ...caseIds].flatMap((caseId) => byId.get(caseId) ?? []);
     const lacks = cases.map((definition) => lackFor(id, definition, subject, missingApi));
-    // The cases are listed by the mutant that they fail, and the last case of a mutant is the least
-    // demanding.
+    // If no case can run, the lack of the last one is shown. That is no variant for ZooKeeper mode, and the
+    // least demanding case of its list.
     return lacks.length === 0 || lacks.includes(undefined) ? [] : [{ id, lack: lacks.at(-1)! }];
   });
   if (untestable.length === 0) return [];

@@ -169,18 +169,18 @@ async function decideRecords(read: FinalRead, scope: PartitionScope, isLast: boo
     return log.requiredAt(pass.wallMs).length + log.displaced.length === 0;
 
   // If every record has come, the partition is decided, unless the last stable offset still holds one back.
-  const unread = records.unreadIn(scope);
-  const hasAll = log.displaced.length === 0 && unread.every((record) => records.wasRead(record));
+  const undecided = records.unreadIn(scope);
+  const hasAll = log.displaced.length === 0 && undecided.every((record) => records.wasRead(record));
   const control = records.controls.get(scope);
   // A record at or above the high watermark may still be overwritten, so it needs a control too.
-  if (hasAll && (control || !records.mayBeCut(scope))) return unread.length === 0;
+  if (hasAll && (control || !records.mayBeCut(scope))) return undecided.length === 0;
 
   // Records are absent, and may be late. An earlier pass has written a control, or this one does.
   if (control) return await decideByControl(read, { scope, leader, control }, isLast);
   const value = `new record ${Math.round(pass.journal.nowMs())}`;
   const offset = await pass.reader.write(leader, scope, value);
   if (offset !== undefined) records.controls.set(scope, { offset, value });
-  if (offset !== undefined || unread.length > 0) return false;
+  if (offset !== undefined || undecided.length > 0) return false;
 
   // A partition that takes no record, as below min.insync.replicas, has still served all that it must.
   log.findDisplaced(pass.beganMs);
@@ -210,7 +210,7 @@ async function decideByControl(
     // Ask for the control itself. A broker that has never served any record has another bug than a loss. One
     // that serves only the control may have a slow remote tier, so it gets the time until the last pass.
     await pass.reader.scan(leader, scope, control.offset);
-    pass.journal.scopes();
+    pass.journal.catchUp();
     scope.isUnreadable ||= !servesControl() && !log.wasReadBack;
     if (!servesControl() || !isLast) return scope.isUnreadable;
   }

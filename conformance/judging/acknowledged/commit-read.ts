@@ -66,7 +66,7 @@ export class CommitRead {
       .coordinated.find(({ id }) => id === this.#pass.controlName)!
       .offsetOf(like.topic, like.partition);
     await this.#pass.reader.fetchOffsets(this.#pass.controlName, [control]);
-    this.#pass.journal.scopes();
+    this.#pass.journal.catchUp();
     control.forget();
     return control.fetched?.contradiction !== undefined;
   }

@@ -73,7 +73,7 @@ export class ReadPass {
     for (const { name, partitions } of [...responses.values()].flatMap((each) => each?.topics ?? []))
       for (const { partitionIndex, leaderId } of partitions.filter((row) => running.includes(row.leaderId)))
         leaders.set(`${name} ${partitionIndex}`, leaderId);
-    this.journal.scopes();
+    this.journal.catchUp();
     return { responses: [...responses.values()], tookMs };
   }
 }

@@ -29,7 +29,7 @@ export class RecordRead {
    * Returns the required records that this read has not fetched, or that the last stable offset holds back.
    */
   unreadIn({ log }: PartitionScope): RequiredRecord[] {
-    this.#pass.journal.scopes();
+    this.#pass.journal.catchUp();
     return log
       .requiredAt(this.#pass.wallMs)
       .filter((record) => !this.wasRead(record) || log.isHeldBack(record));

@@ -1,12 +1,20 @@
 /**
  * Looks for anomalies, such as lost or duplicate records, in the history of what clients have sent and read.
  *
+ *     operation           meaning                                   checked by
+ *     send, poll          a client has written or read records      PartitionRecords: loss, duplicates, order
+ *     poll, seek          a client's position has moved             ProcessPositions: offsets that go back
+ *     delete              DeleteRecords permits records to be gone  PartitionRecords
+ *     end                 a transaction has committed or aborted    Transactions: reads of uncommitted records
+ *     own                 a member of a group has a partition       Groups: two owners in one generation
+ *     commit, committed   an offset was committed, or read back     Groups: lost commits
+ *
  *     const checker = new HistoryChecker();
  *     for (const operation of operations) checker.take(operation);
  *     const { anomalies, counts } = checker.end();
  *
  * Time and memory grow with the length of the history. All anomalies are counted, and the first ones of each
- * kind are kept.
+ * kind are kept. A caller with a history of unknown length asks `endIfFull` before each operation.
  */
 import { hasMemoryFor } from '../../driver/heap.ts';
 import { limits, type ReachedLimit, reached } from '../../driver/limits.ts';
@@ -56,14 +64,14 @@ export class HistoryChecker {
   #entriesAtLook = 0;
   #largestPartition = 0;
 
-  /** `line` is given for a file, which can have empty lines. */
+  /** Passes one operation to its checkers. `line` is given for a file, which can have empty lines. */
   take(operation: Operation, line: number = this.#operations + 1): void {
     this.#operations++;
     switch (operation.op) {
       case 'send':
         this.#records.sent += operation.values.length;
         if (operation.result === 'ok') this.#records.acknowledged += operation.values.length;
-        if (operation.result === 'ok') this.#transactions.wasOpen(operation.transaction, line);
+        if (operation.result === 'ok') this.#transactions.noteOpenAt(operation.transaction, line);
         this.#partition(placeOf(operation)).sent(operation, line);
         break;
       case 'poll':
@@ -114,6 +122,7 @@ export class HistoryChecker {
     };
   }
 
+  /** Runs the checks that need the whole history, and returns the verdict. */
   end(): HistoryVerdict {
     for (const [poll, line] of this.#committedPolls) {
       const partition = this.#partition(placeOf(poll));
@@ -138,9 +147,11 @@ export class HistoryChecker {
 
   #poll(poll: Poll, line: number): void {
     this.#records.read += poll.records.length;
+    // The range of offsets that the poll has covered, and those in it for which it got no record.
     const progress = this.#positions.read(poll, line);
     this.#partition(placeOf(poll)).read(poll, progress, line);
-    this.#transactions.wasOpen(poll.transaction, line);
+    // A client that consumes and produces polls within its own transaction.
+    this.#transactions.noteOpenAt(poll.transaction, line);
     if (poll.isolation === 'read_committed') this.#committedPolls.push([poll, line]);
   }
 

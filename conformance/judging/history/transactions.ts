@@ -34,7 +34,8 @@ export class Transactions {
     this.#ends.set(transaction, result);
   }
 
-  wasOpen(transaction: string | undefined, line: number): void {
+  /** Notes that the transaction was still open at this line. An earlier read of its records was too early. */
+  noteOpenAt(transaction: string | undefined, line: number): void {
     if (transaction !== undefined) this.#openUntil.set(transaction, line);
   }
 

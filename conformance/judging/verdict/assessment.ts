@@ -30,7 +30,7 @@ export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly avoidedBugs: readonly string[];
   readonly nextStage: NextStage | undefined;
   /** The flags and events that have kept cases from running. */
-  readonly cuts: readonly string[];
+  readonly whyPartial: readonly string[];
 }
 
 /**
@@ -62,7 +62,7 @@ export function assess(
     coreFaults,
     avoidedBugs: [...new Set(avoided)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
     nextStage: nextStage(run),
-    cuts: [ofNpmStart ? npmStartText : [], cutsOf(run)].flat(),
+    whyPartial: [ofNpmStart ? npmStartText : [], cutsOf(run)].flat(),
     ...exitOf(run, features, demands),
   };
 }

@@ -11,12 +11,12 @@ import { jsonDocument } from './markup.ts';
 
 export function renderBadge(report: Report): string {
   const { summary, cases } = report;
-  const { requirements, cuts } = assessmentOfReport(report);
+  const { requirements, whyPartial } = assessmentOfReport(report);
   const isViolated = requirements.some(
     ({ id, level, state }) =>
       level === 'MUST' && state === 'covered-fail' && !isViolatedByKnownBugs(id, cases),
   );
-  const isPartial = cuts.length > 0;
+  const isPartial = whyPartial.length > 0;
   return jsonDocument({
     schemaVersion: 1,
     label: claimText(report),

@@ -1,7 +1,7 @@
 /**
  * Reduces the requests between brokers and ZooKeeper to the events that a diagram shows: changes of znodes,
  * and watches. Reads are left out. So are changes that failed, because at its start a broker tries to create
- * many znodes that exist.
+ * many znodes that exist. Only a failed registration is shown.
  */
 import type { Tree } from '../../wire/tree.ts';
 import type { Exchange } from './exchanges.ts';

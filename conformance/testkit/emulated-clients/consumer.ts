@@ -79,8 +79,8 @@ export class Consumer {
     const emulator = this.#emulator;
     // librdkafka 2.0 detects the record formats from the advertised versions. With neither, it falls back to
     // Fetch v0.
-    const undetected = emulator.undetected('format 1') && emulator.undetected('format 2');
-    if (undetected && emulator.advertised('Fetch')!.min > 0) throw undetected;
+    const turnedOff = emulator.whyTurnedOff('format 1') && emulator.whyTurnedOff('format 2');
+    if (turnedOff && emulator.advertised('Fetch')!.min > 0) throw turnedOff;
     const asking = {
       atMost: versionLimit(this.#topic, 'records'),
       handles: this.#session ? sessionErrors : [],

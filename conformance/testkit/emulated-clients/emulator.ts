@@ -151,7 +151,7 @@ export class Emulator {
   }
 
   /** Says why the client turns the feature off, if it does. */
-  undetected(feature: keyof NonNullable<KnownClient['detects']>): Broken | undefined {
+  whyTurnedOff(feature: keyof NonNullable<KnownClient['detects']>): Broken | undefined {
     const missing = Object.entries(this.facts.detects?.[feature] ?? {}).filter(
       ([api, versions]) => highestCommon(versions, this.advertised(api)) === undefined,
     );

@@ -43,8 +43,8 @@ const addressOf = ({ host, port }: Tree): string =>
 
 /** Asks for the coordinator of a group (0) or of a transactional id (1), and returns its id. */
 export async function findCoordinator(emulator: Emulator, keyType: 0 | 1, key: string): Promise<number> {
-  const undetected = emulator.undetected('coordinators');
-  if (undetected) throw undetected;
+  const turnedOff = emulator.whyTurnedOff('coordinators');
+  if (turnedOff) throw turnedOff;
   if (keyType === 1 && emulator.failsOn('transactions without FindCoordinator v1'))
     emulator.requireVersion('FindCoordinator', 1);
   const brokers = asList((await requestMetadata(emulator, 'brokers')).brokers);

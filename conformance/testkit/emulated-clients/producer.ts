@@ -19,8 +19,8 @@ export const identityIn = ({ producerId, producerEpoch }: Tree): Identity =>
   ({ producerId, producerEpoch }) as Identity;
 
 export async function initProducer(emulator: Emulator, transactionalId: string | null): Promise<Identity> {
-  const undetected = emulator.undetected('format 2');
-  if (undetected) throw undetected;
+  const turnedOff = emulator.whyTurnedOff('format 2');
+  if (turnedOff) throw turnedOff;
   if (transactionalId === null && emulator.facts.asksControllerForId) await findController(emulator);
   const transactionTimeoutMs =
     emulator.sends[transactionalId === null ? 'idempotentTimeoutMs' : 'transactionTimeoutMs'];
@@ -82,10 +82,10 @@ export class Producer {
         ({ partition }) => rows.find(({ index }) => index === partition)?.baseOffset as bigint | undefined,
       );
     } catch (error) {
-      const undetected = emulator.undetected('format 2');
-      if (!undetected || !(error instanceof Broken)) throw error;
-      const cause = `${undetected.message}, so the client sends an old record format, which is refused`;
-      throw new Broken(cause, undetected.requirement, undetected.facts);
+      const turnedOff = emulator.whyTurnedOff('format 2');
+      if (!turnedOff || !(error instanceof Broken)) throw error;
+      const cause = `${turnedOff.message}, so the client sends an old record format, which is refused`;
+      throw new Broken(cause, turnedOff.requirement, turnedOff.facts);
     }
   }
 

@@ -1,6 +1,7 @@
 /**
  * The applications that write records with an emulated client library: with default settings, with
- * idempotence, and with each codec. They throw `Broken` where the real library would fail.
+ * idempotence, and with each codec. They throw `Broken` where the real library would fail. `emulator.facts`
+ * describes that library.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -78,11 +79,14 @@ async function requireStored(
   { name }: Topic,
   written: readonly (readonly string[] | undefined)[],
   rules: {
-    readonly lost: Broken['requirement'];
+    /** The requirements that a lost and a repeated record violate. Without `lost`, it is that of the case. */
+    readonly lost?: Broken['requirement'];
     readonly repeated?: Broken['requirement'];
     readonly isUnacknowledged?: boolean;
   },
 ): Promise<void> {
+  // A missing record may still come, so that error is returned, and `until` asks again. A thrown one is
+  // final.
   await emulator.until(async () => {
     const logs = await storedValues(emulator.client, name);
     if (logs === undefined) return undefined;
@@ -127,9 +131,11 @@ async function writeRounds(
   return producer;
 }
 
+/** Writes with the client's default settings, and then with acks=0. */
 export async function produce(emulator: Emulator, name: string): Promise<void> {
   const topic = await findTopic(emulator, 'produce', name);
   await writeRounds(emulator, topic, isIdempotentByDefault(emulator), false);
+  // From here on, a report says that the feature works in part.
   emulator.hasPassedBasicUse = true;
 
   const producer = new Producer(emulator, topic);
@@ -154,20 +160,27 @@ export async function produceIdempotently(emulator: Emulator, name: string): Pro
 
 /** The recorded batches of the client, one for each kind of frame and each size. */
 function compressedBatches({ facts }: Emulator): ParsedBatch[] {
+  const isIdempotent = facts.producerId !== undefined;
   const batches = recordings
     .filter(({ client, feature }) => client === facts.key && feature === 'compression')
     .flatMap((recording) => asList(decodeRecording(recording).body.topicData))
     .flatMap(({ partitionData }) => asList(partitionData))
     .flatMap(({ records }) => parseBatches(records as Uint8Array))
-    .filter(({ codec, producerId }) => codec !== 'none' && producerId >= 0n === !!facts.producerId);
+    .filter(
+      ({ codec, producerId }) => codec !== 'none' && (isIdempotent ? producerId >= 0n : producerId < 0n),
+    );
   const kindOf = (batch: ParsedBatch): string =>
     `${frameOf(batch)} ${batch.records.some(({ value }) => value!.length > 1_000)}`;
   return [...new Map(batches.map((batch) => [kindOf(batch), batch])).values()];
 }
 
+/**
+ * Sends the compressed batches that were recorded from the real library, and reads them back. It then checks
+ * that the library would compress at all with the versions that this broker advertises.
+ */
 export async function produceCompressed(emulator: Emulator, name: string): Promise<void> {
-  const undetected = emulator.undetected('format 2');
-  if (undetected) throw undetected;
+  const turnedOff = emulator.whyTurnedOff('format 2');
+  if (turnedOff) throw turnedOff;
   emulator.requireVersion('Produce', 3);
   const topic = await findTopic(emulator, 'produce', name);
   const isIdempotent = isIdempotentByDefault(emulator);
@@ -176,19 +189,21 @@ export async function produceCompressed(emulator: Emulator, name: string): Promi
   const wrong: Broken[] = [];
   for (const batch of compressedBatches(emulator).filter(({ codec }) => hasZstd || codec !== 'zstd')) {
     const values = contents([batch]).map(({ value }) => value ?? '');
-    const without =
+    // A batch that was recorded with a producer id loses it if the broker cannot give the client one.
+    const withoutProducer =
       isIdempotent || batch.producerId < 0n ? {} : { producerId: -1n, producerEpoch: -1, baseSequence: -1 };
     const encode: Entry['encode'] = (timestamp, fields) =>
-      rebuildBatch(batch, timestamp, { ...without, ...fields });
+      rebuildBatch(batch, timestamp, { ...withoutProducer, ...fields });
     await send(producer, [{ partition: 0, values, encode }], wrong).catch((error: unknown) => {
+      // The error names the codec, unless the broker lacks an API.
       if (!(error instanceof Broken) || error.facts.lacks) throw error;
       throw new Broken(`${error.message} for a batch in ${frameOf(batch)}`, error.requirement, error.facts);
     });
   }
-  await requireStored(emulator, topic, producer.written, { lost: undefined });
+  await requireStored(emulator, topic, producer.written, {});
   if (wrong[0]) throw wrong[0];
   if (emulator.facts.codecs.includes('zstd')) emulator.requireVersion('Produce', zstdApis.Produce);
-  const uncompressed = emulator.undetected('compression');
+  const uncompressed = emulator.whyTurnedOff('compression');
   if (uncompressed)
     throw new Broken(
       `${uncompressed.message}, so the client silently leaves out gzip, snappy and lz4`,

@@ -47,8 +47,8 @@ export function encodeAsClient(
   producer: ProducerFields,
 ): Uint8Array {
   const records = recordsOf(values, timestamp).map(labelledRecord);
-  if (emulator.undetected('format 2') || emulator.version('Produce')! < 3) {
-    const magic = emulator.undetected('format 1') || emulator.version('Produce')! < 2 ? 0 : 1;
+  if (emulator.whyTurnedOff('format 2') || emulator.version('Produce')! < 3) {
+    const magic = emulator.whyTurnedOff('format 1') || emulator.version('Produce')! < 2 ? 0 : 1;
     return joinBytes(records.map((record) => buildLegacyMessage({ ...record, magic })));
   }
   const { batch } = emulator.sends;

@@ -111,14 +111,19 @@ export class Journal implements ExchangeObserver {
     this.#add([request, response]);
   }
 
-  /** Decodes the pending exchanges, and returns the state of all partitions, groups and transactional ids. */
+  /** Returns the current state of all partitions, groups and transactional ids. */
   scopes(): Scopes {
+    this.catchUp();
+    return this.#scopes;
+  }
+
+  /** Decodes the pending exchanges, which brings the scopes up to date. */
+  catchUp(): void {
     for (const decoded of this.#decode(this.#pending.length)) {
       this.#exchangesDecoded.set(decoded.frames[1], decoded);
       this.#keptBytes += sizeOfDecoded(decoded);
     }
     if (this.#keptBytes > mostKeptBytes) this.#keepOnly(mostKeptBytes);
-    return this.#scopes;
   }
 
   /**

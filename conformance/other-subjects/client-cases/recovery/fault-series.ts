@@ -1,7 +1,8 @@
 /**
  * Runs trials one after another on the same client, and checks after each that the client has recovered. A
  * trial is one fault or one late message (`trial.ts`). It needs a request of one API, which a *prompt*
- * causes: closing the connections, for example, makes the client send ApiVersions again.
+ * causes: closing the connections, for example, makes the client send ApiVersions again. Several series run
+ * side by side, and share a `Sweep`: it has the API and the prompt, and makes the clients.
  *
  * Shape   starting a process costs more than a fault does, so a client is replaced only when it has failed,
  *         or does not send the request again.
@@ -27,17 +28,18 @@ export class FaultSeries {
 
   /** Gives the client one trial after the other while there is time, and then stops it. */
   async run(trials: readonly Trial[]): Promise<void> {
-    const { context, situation } = this.#sweep;
+    const { context } = this.#sweep;
     for (const trial of trials) {
       if (context.signal?.aborted) {
         context.noteGap('time', 'the faults for which no time was left', []);
         context.testBed.isCutShort = true;
         break;
       }
-      const { isAsked, isMet } = await this.#give(trial);
+      const { hasSentRequest, hasMetFault } = await this.#give(trial);
       // The client has not sent this API in any trial, so further trials are useless.
-      if (!isAsked && !situation.isReceived) break;
-      if (isMet && trial.next) await this.#give(trial.next);
+      if (!hasSentRequest && !this.#sweep.hasAffectedClient) break;
+      // A follow-up, such as the same fault for longer, is of use only if this fault has reached the client.
+      if (hasMetFault && trial.next) await this.#give(trial.next);
     }
     await this.#stop();
   }
@@ -50,20 +52,21 @@ export class FaultSeries {
     await this.prepare();
     const { prompt } = this.#sweep;
     const prompted = prompt && (await this.#apply(trial, prompt));
-    if (prompted?.isAsked) {
+    if (prompted?.hasSentRequest) {
       this.#hasPromptWorked = true;
       return prompted;
     }
     await this.#stop();
     this.#working = await this.#sweep.newSetup();
     const started = await this.#apply(trial, null);
-    if (started.isAsked && !this.#hasPromptWorked) this.#sweep.prompt = null;
+    // This client sends the API only when it starts, so no series needs to try the prompt again.
+    if (started.hasSentRequest && !this.#hasPromptWorked) this.#sweep.prompt = null;
     return started;
   }
 
   /** Runs a trial on the working client, and checks that the client recovers. */
   async #apply(trial: Trial, prompt: Prompt | null): Promise<Reached> {
-    const { setting, situation } = this.#sweep;
+    const { setting } = this.#sweep;
     const setup = this.#working!;
     const { context, topic, application } = setup;
     context.subject.beginEvidence();
@@ -74,13 +77,16 @@ export class FaultSeries {
     // An error that the client has reported for this fault must not excuse a stall after the next one.
     if (hasFailed || context.subject.allErrors.length > 0) await this.#stop();
 
-    // Find out whether a part of the trial, such as the prompt alone, already makes a client fail.
+    // Find out whether a part of the trial, such as the prompt alone, already makes a client fail. A failure
+    // from the warm-up came before all of them.
     const cause =
       hasFailed && !outcome.isFromWarmUp ? await this.#sweep.simplerCause(trial, prompt) : undefined;
-    if (reached.isMet) context.evidence(trial.label);
-    if (reached.isMet || outcome.wrong.length > 0 || cause !== undefined) situation.receive();
+    if (reached.hasMetFault) context.evidence(trial.label);
+    if (reached.hasMetFault || outcome.wrong.length > 0 || cause !== undefined)
+      this.#sweep.noteAffectedClient();
     if (hasFailed) context.testBed.failedParts.add(trial.part);
-    const label = reached.isMet ? trial.label : `before ${trial.label}`;
+    const label = reached.hasMetFault ? trial.label : `before ${trial.label}`;
+    // A simpler cause has been reported with its own stall or error, so only wrong data is left to report.
     if (cause === undefined) expectRecovery(context, setting.checks, label, outcome);
     else expectRecovery(context, setting.checks, cause, { wrong: outcome.wrong });
     return reached;

@@ -26,7 +26,7 @@ const eventAlone = (event: Event): Trial => ({
     await setup.context.client.sleep(reactionMs);
     await afterwards?.();
     await setup.application.work();
-    return { isAsked: true, isMet: true };
+    return { hasSentRequest: true, hasMetFault: true };
   },
 });
 
@@ -52,9 +52,9 @@ export const lateTrial = (role: Role, message: Message, event: Event): Trial => 
     // A producer's work waits for the held message, so it runs alongside the event. A consumer only needs
     // records.
     if (role.name === 'consumer') await setup.topic.write(3);
-    const [isMet] = await Promise.all([happen(), role.name !== 'consumer' && setup.application.work()]);
+    const [hasMetFault] = await Promise.all([happen(), role.name !== 'consumer' && setup.application.work()]);
     await client.sleep(reactionMs);
     await afterwards?.();
-    return { isAsked: hold.isReached, isMet };
+    return { hasSentRequest: hold.isReached, hasMetFault };
   },
 });

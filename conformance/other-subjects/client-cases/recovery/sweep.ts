@@ -23,20 +23,30 @@ interface SweepSetting {
 export class Sweep {
   readonly context: ClientContext;
   readonly setting: SweepSetting;
-  readonly situation: Situation;
   /**
    * The action that makes a running client send the API again. Without one, each trial starts a new client.
    */
   prompt: Prompt | null;
   /** By the name of a step: the result of `#control`, so that each step is tried alone only once. */
   readonly #controls = new Map<string, Promise<string | undefined>>();
+  /** Without any trial that has affected the client, the case has no verdict. */
+  readonly #anyFault: Situation;
   #clients = 0;
 
   constructor(context: ClientContext, setting: SweepSetting) {
     this.context = context;
     this.setting = setting;
-    this.situation = context.proxy.situation({ what: `a fault of ${setting.api}` });
+    this.#anyFault = context.proxy.situation({ what: `a fault of ${setting.api}` });
     this.prompt = setting.role.requests[setting.api] ?? null;
+  }
+
+  /** Whether the client has met the fault of any trial, or has done something wrong in one. */
+  get hasAffectedClient(): boolean {
+    return this.#anyFault.isReceived;
+  }
+
+  noteAffectedClient(): void {
+    this.#anyFault.receive();
   }
 
   /**
@@ -59,7 +69,7 @@ export class Sweep {
         trials.filter(({ part }) => !testBed.failedParts.has(part)),
         false,
       );
-    if (this.situation.isReceived || testBed.blamed !== undefined) return;
+    if (this.hasAffectedClient || testBed.blamed !== undefined) return;
     throw new CaseEnded({ kind: 'inapplicable', reason: `the client sends no ${this.setting.api}` });
   }
 

@@ -18,7 +18,7 @@ const responseTimeMs = 200;
 
 class TimedFault {
   /** The client has sent a request of the API. The fault need not apply to it. */
-  isAsked = false;
+  hasSentRequest = false;
   readonly #name: string;
   readonly #duration: Duration;
   #count = 0;
@@ -30,18 +30,18 @@ class TimedFault {
   }
 
   /** Whether a request has met the fault. */
-  get isMet(): boolean {
+  get hasMetFault(): boolean {
     return this.#count > 0;
   }
 
   /** How much longer a long fault that has begun lasts; otherwise 0. */
   get remainingMs(): number {
-    return this.isMet && this.#duration === 'long' ? Math.max(0, this.#endMs - performance.now()) : 0;
+    return this.hasMetFault && this.#duration === 'long' ? Math.max(0, this.#endMs - performance.now()) : 0;
   }
 
   /** Applies the fault to a request, as long as its number of requests or its time lasts. */
   async react(call: Call): Promise<Reaction> {
-    this.isAsked = true;
+    this.hasSentRequest = true;
     if (this.#duration === 'brief' ? this.#count >= briefRequests : performance.now() > this.#endMs)
       return undefined;
     const reaction = await faultTable[call.api]![this.#name]!(call);
@@ -67,7 +67,7 @@ export const faultTrial = (api: string, name: string, duration: Duration = 'brie
     await prompt();
     prompted.open();
     await application.work();
-    await untilMet(subject, () => fault.isMet);
+    await untilMet(subject, () => fault.hasMetFault);
     await client.sleep(fault.remainingMs);
     return fault;
   },

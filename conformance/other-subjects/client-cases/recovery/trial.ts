@@ -9,9 +9,9 @@ import type { ClientSetup } from './application.ts';
 
 export interface Reached {
   /** The client has sent the request. The fault need not apply to it. */
-  readonly isAsked: boolean;
+  readonly hasSentRequest: boolean;
   /** The fault or the delay has applied to a message. */
-  readonly isMet: boolean;
+  readonly hasMetFault: boolean;
 }
 
 export interface Trial {
@@ -35,10 +35,10 @@ export interface Trial {
 const promptMs = 2_000;
 
 /**
- * Waits a limited time until `isMet` holds. The time runs once the client has results, because a new client
+ * Waits a limited time until `isDone` holds. The time runs once the client has results, because a new client
  * may take long to start.
  */
-export async function untilMet(client: RunningClient, isMet: () => boolean): Promise<void> {
-  await client.until(() => isMet() || client.events.length > 0);
-  await client.within(promptMs, isMet);
+export async function untilMet(client: RunningClient, isDone: () => boolean): Promise<void> {
+  await client.until(() => isDone() || client.events.length > 0);
+  await client.within(promptMs, isDone);
 }

@@ -1,9 +1,17 @@
 /**
  * Collects the attempts of a run, and gives each test its result once nothing can change that any more.
  *
- * A test is *complete* when it does not run again. Even then its result may have to wait: the restart after
- * the tests still reads its data, and a node may still crash after the last test on its cluster. A failure
- * that is already certain is announced meanwhile. Tests are identified by their names, such as
+ *     running ── complete() ──▶ complete ── #finalize() ──▶ has its result
+ *        ▲                         │
+ *        └─────── reopen() ────────┘
+ *
+ * A running test may get a retry (`needsRetry`). A *complete* test does not run again, unless it is reopened:
+ * because its data has gone with a crashed cluster, or for a *repetition*, which confirms a difference from
+ * the baseline.
+ *
+ * Even the result of a complete test may have to wait. After all tests the run restarts the cluster and reads
+ * their data once more, and a node may still crash after the last test on its cluster. A failure that is
+ * already certain is announced meanwhile. Tests are identified by their names, such as
  * `produce/acks[version=9]`.
  */
 import type { CaseDefinition } from '../../../case.ts';
@@ -75,7 +83,7 @@ export class RunResults {
   readonly #kept = new Set<CaseResult>();
   /** By the attempt that has written the data, what the restart has shown about it. */
   readonly #restarts = new Map<CaseResult, CaseResult>();
-  /** By name, how often a test has run again because it differs from the baseline. */
+  /** The tests that have differed from the baseline, by name, with the number of their repetitions so far. */
   readonly #repetitions = new Map<string, number>();
   /** The case id of each running test, by its name. */
   readonly #running = new Map<string, string>();
@@ -124,8 +132,8 @@ export class RunResults {
 
   /**
    * Adds the failures of the version probe as first attempts. What the probe has found counts also if the run
-   * ends before its case. A crash is left to that case, unless the adapter reports exits: such a process may
-   * not end again.
+   * ends before its case. A crash is left to that case, unless the adapter reports exits: the crash may not
+   * recur there, so it is recorded now.
    */
   addProbed(failed: VersionProbe['failed']): void {
     for (const { definition, axis, trace } of failed) {
@@ -200,7 +208,8 @@ export class RunResults {
   }
 
   /**
-   * Forgets the attempt if it is the only one of its test, and has passed. Returns whether it was forgotten.
+   * Forgets the attempt if it is the only one of its test, and has passed, because the restart can no longer
+   * confirm that pass. Returns whether it was forgotten.
    */
   withdraw(attempt: CaseResult): boolean {
     const name = nameOf(attempt);
@@ -218,10 +227,11 @@ export class RunResults {
     const name = caseName(caseId, axis);
     if (!this.#complete.has(name) || this.#factsOf(name).some(({ own }) => this.#kept.has(own))) return false;
     if (!this.#awaitsRepetition(name)) {
+      // Only a test that has waited for a repetition can have become due.
       if (this.#repetitions.has(name)) this.#judgeIfDue(name);
       return false;
     }
-    this.#repetitions.set(name, this.#repetitions.get(name)! + 1);
+    this.#repetitions.set(name, (this.#repetitions.get(name) ?? 0) + 1);
     return this.#complete.delete(name);
   }
 
@@ -231,10 +241,7 @@ export class RunResults {
     const attempts = this.#factsOf(name);
     if (failFast || attempts.length === 0) return false;
 
-    const done = this.#repetitions.get(name) ?? 0;
-    const isDue = done < (repetitionsOf?.(resultOf(attempts)) ?? 0);
-    if (isDue) this.#repetitions.set(name, done);
-    return isDue;
+    return (this.#repetitions.get(name) ?? 0) < (repetitionsOf?.(resultOf(attempts)) ?? 0);
   }
 
   /** Returns the attempts of a test that has no result yet. */
@@ -252,8 +259,9 @@ export class RunResults {
 
     const { failFast, listener, subject } = this.#options;
     const result = resultOf(attempts);
-    const isRepeated = this.#complete.has(name) && this.#awaitsRepetition(name);
-    const isComplete = this.#complete.has(name) && !isRepeated;
+    const needsRepetition = this.#complete.has(name) && this.#awaitsRepetition(name);
+    if (needsRepetition) this.#repetitions.getOrInsert(name, 0);
+    const isComplete = this.#complete.has(name) && !needsRepetition;
     const isPending = attempts.some((each) => each.awaitsClusterEnd || this.#waitsForRestart(each));
     if (isComplete && (!isPending || (failFast && hasFailed(result)))) {
       this.#finalize(result);
@@ -267,10 +275,10 @@ export class RunResults {
     if (subject.clock === 'real' && !result.knownFault) {
       const last = resultOfAttempt(attempts.at(-1)!);
       if (isCertain) this.announce(result);
-      else if (hasFailed(last) && (isGone(last) || isRepeated || needsRetry(attempts)))
+      else if (hasFailed(last) && (isGone(last) || needsRepetition || needsRetry(attempts)))
         listener.failedOnce?.(last);
     }
-    if (isComplete || isRepeated) this.overdue.noteResult(result);
+    if (isComplete || needsRepetition) this.overdue.noteResult(result);
   }
 
   /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
@@ -356,18 +364,23 @@ export class RunResults {
   }
 
   /**
-   * Gives its result to a test that still awaits a repetition or the restart of its cluster, unless its
-   * attempts say nothing, or show no failure and `--continue` must run it again.
+   * Gives its result to a test that has none at the end of the run. A test without a result is run again by
+   * `--continue`.
    */
   #finalizeUnfinished(attempts: readonly AttemptFacts[]): void {
     const result = resultOf(attempts);
-    // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would
-    // take them as complete.
-    const isUnlisted = this.#options.signal?.aborted && !this.stop.isTimeUp;
-    const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
-    const isUnconfirmed = this.stop.isCutOff && this.#awaitsRepetition(nameOf(result));
-    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain || isUnconfirmed);
-    if (!isVoid(result) && !isOpen) this.#finalize(result);
+    if (isVoid(result)) return;
+
+    // A failure always counts. Another verdict does not if the test had more to do.
+    if (unremarkable.includes(result.verdict)) {
+      // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would
+      // take them as complete.
+      if (this.#options.signal?.aborted && !this.stop.isTimeUp) return;
+      // A further attempt was running, and not only a first one that the time limit has cut off.
+      if (this.#running.has(nameOf(result)) && !attempts[0]!.cutOff) return;
+      if (this.stop.isCutOff && this.#awaitsRepetition(nameOf(result))) return;
+    }
+    this.#finalize(result);
   }
 
   /** Gives the restart after the tests its result, if it has taken place on any cluster. */
@@ -388,6 +401,7 @@ export class RunResults {
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#finalizeRestart();
     this.#isClosed = true;
+    // The exit of a node that no result has would be lost otherwise.
     if (!this.stop.isInterrupted) this.stop.reason = this.laterExits.unreported ?? this.stop.reason;
 
     const decided = new Set(this.judged.map(({ caseId }) => caseId));
