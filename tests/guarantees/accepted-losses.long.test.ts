@@ -208,3 +208,14 @@ test('after a log has lost data, a test concludes nothing more from it, but goes
   expect([...violated]).toEqual(expect.arrayContaining(['LOF-001', 'LOF-003', 'ACK-002']));
   expect(result.checks.filter(({ req }) => req === 'LOF-002')).toMatchObject([{ excusedBy: 'loss' }]);
 });
+
+test.each(['ELE-035-a', 'ELE-001-c'])('%s violates its own requirement, beside ACK-002', async (id) => {
+  const mutant = (await loadMutants()).find((each) => each.id === id)!;
+  const subject = await openInSharedThread(mutant, `builtin:mutant/${id}`, seed);
+  const { results } = await simRun(subject, await loadCases([mutant.killedBy])).finally(() => subject.stop());
+
+  expect(
+    results.flatMap(failedChecks).map(({ req }) => req),
+    repeating('tests/guarantees/accepted-losses.long.test.ts'),
+  ).toContain(mutant.requirement);
+});

@@ -87,7 +87,7 @@ export default defineCase({
     const lost = ['before', ...(isAcknowledged ? ['alone'] : [])].filter((value) => !read.includes(value));
     expect('ELE-035', lost, 'acknowledged records that the new leader lacks', {
       key: 'kept',
-      compares: 'log',
+      compares: 'lost-records',
     }).equals([]);
   },
 });

@@ -55,5 +55,5 @@ export async function expectRecordKept(
     await readUpTo(client, topic, (await appendAcknowledged(context, topic, 'later')) + 1n),
   );
   const what = 'the partition has the record that was acknowledged while the follower lagged';
-  expect('ELE-001', read.includes(`${name}0`), what, 'log').equals(true);
+  expect('ELE-001', read.includes(`${name}0`), what, 'lost-records').equals(true);
 }
