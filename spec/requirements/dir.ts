@@ -315,7 +315,7 @@ export const dir = area('DIR', {
     title: 'The partitions of a failed log directory fail over to their other replicas',
     text: `When a log directory of a running broker goes offline, each replica in it MUST leave an ISR that has other
       members. One of the other members MUST lead the partition, with every acknowledged record. The replicas in the
-      other directories of the broker MUST remain in sync.`,
+      other directories of the broker MUST remain in sync. The exception of DIR-028 for new replicas applies here too.`,
     why: 'A broker with a failed disk keeps its session. Without a failover its partitions would be unavailable, although other brokers have their records.',
     profile: 'apache',
     harm: 'client',
@@ -331,7 +331,8 @@ export const dir = area('DIR', {
     title: 'A replica in an offline log directory is listed as offline and is not elected',
     text: `Metadata MUST list a replica in an offline log directory in offline_replicas. The replica MUST NOT be
       elected, even after a restart of its broker: a partition without another replica has leader −1. When the
-      broker starts with the repaired directory, the replica MUST be online again and rejoin the ISR of its leader.`,
+      broker starts with the repaired directory, the replica MUST be online again and rejoin the ISR of its leader.
+      This does not apply to a replica that was just created or moved, whose directory the controller does not know yet.`,
     why: 'An offline replica could only return errors as leader. Operators find the affected partitions in offline_replicas.',
     profile: 'apache',
     harm: 'client',
