@@ -16,6 +16,9 @@ import {
   untilPartition,
 } from '../../testkit/cluster/replicas.ts';
 
+/** A broker tells the controller the directory of a new or moved replica within this time. */
+const assignmentMs = 3_000;
+
 export default defineCase({
   id: 'directories/failover',
   why: 'A broker with one failed disk keeps its session, so fencing does not give its partitions new leaders.',
@@ -45,6 +48,8 @@ export default defineCase({
     const followed = await createTopicInLogDir(context, 'followed', [other, broker], lost);
     const alone = await createTopicInLogDir(context, 'alone', [broker], lost);
     await untilPartition(client, led.topic, ({ leader, isr }) => leader === broker && isr.length === 2);
+    // The controller takes a replica offline only if it knows its directory. No response shows when it does.
+    await client.sleep(assignmentMs);
 
     await cluster.failDirectory(broker, failingLogDir);
     await untilOffline(context, broker, alone.topic);

@@ -18,11 +18,6 @@ export const twoDirectories = {
   'log.flush.offset.checkpoint.interval.ms': '500',
 };
 
-/**
- * A broker tells the controller the directory of a replica within this time, and corrects it after a move.
- */
-const assignmentMs = 3_000;
-
 /** Creates a topic with one partition, whose replica on the broker is in this directory, and writes to it. */
 export async function createTopicInLogDir(
   { client, topicName }: CaseContext,
@@ -47,9 +42,6 @@ export async function createTopicInLogDir(
     return target?.replicas[0]?.isFuture === false;
   };
   await client.waitFor(preparation(`${topic}-0 in log directory ${directory}`), moveUnlessThere, Boolean);
-  // The controller takes a replica offline only if it knows its directory. No response of a broker shows
-  // that.
-  await client.sleep(assignmentMs);
   return { topic, producer };
 }
 
