@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { mayViolate } from '../faults/workload/rules.ts';
 import { emptyBaseline } from '../judging/baseline.ts';
 import { judge } from '../judging/verdict/attempt.ts';
 import {
@@ -149,7 +150,9 @@ describe.each(knownBugs)('$id', async (fault) => {
     // The cases of known-bugs/ belong to `ktck repro`, and not to the suite.
     const further = await loadCases((fault.alsoIn ?? []).filter((id) => !id.startsWith('known-bugs/')));
     const checks = [definition, ...further].flatMap((each) => each.checks);
-    expect([...checks, ...ofAcknowledgedData]).toEqual(expect.arrayContaining(violatedBy(fault)));
+    expect([...checks, ...ofAcknowledgedData, ...mayViolate]).toEqual(
+      expect.arrayContaining(violatedBy(fault)),
+    );
   });
 
   test.each([...fault.reproducedOn, `${affected}?controllers=3`])(
