@@ -3,7 +3,7 @@
  * what the run has found, in words that the tutorial explains. HTML and Markdown have more.
  *
  *     Tests     1 passed
- *     Score     1 of 2,288 tests for Kafka 4.3.1 (protocol, isr), in a partial run (--select)
+ *     Score     1 of 2,289 tests for Kafka 4.3.1 (protocol, isr), in a partial run (--select)
  *     Data      Acknowledged records survived. After kill: 17 records read back.
  *
  * The *core faults* are those that expose bugs of the core mechanisms, such as a killed leader. The *stages*

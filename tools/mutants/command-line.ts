@@ -7,8 +7,8 @@ const help = `Runs the cases on faulty brokers, which have either changed source
 
 Mutants have changed source, and a case that must fail on them and pass on the unchanged reference:
 
-  npm run mutants                         the whole kill matrix (about three quarters of an hour)
-  npm run mutants -- --own                each mutant, also those of safety, against its own case only (some minutes)
+  npm run mutants                         the whole kill matrix (hours)
+  npm run mutants -- --own                each mutant, also those of safety, against its own case only (about 45 minutes)
   npm run mutants -- --own --write        also records the parameters with which each fails; without that record,
                                           npm start runs its whole case
   npm run mutants -- --own --changed      those whose entry, source file, case file or file of requirements differs
