@@ -211,18 +211,18 @@ test.each([
   expect(results[0].verdict).toBe('pass');
 });
 
-test.each([
-  [2, 'pass', 2],
-  [3, 'untestable', 1],
-])('replicas that are refused once while Metadata lists %i brokers: %s', async (listed, verdict, attempt) => {
+/** Refuses so many creations of several replicas. The Metadata after each refusal has `listed` brokers. */
+function refusedReplicas(times, listed) {
   let refusals = 0;
   let isFenced = false;
-  const fenced = {
+  return {
     apis: ['CreateTopics', 'Metadata'],
     answer: (sent) => {
-      if (sent.body.topics?.[0]?.replicationFactor !== 3 || sent.body.validateOnly || refusals++ > 0) return;
+      const topic = sent.body.topics?.[0];
+      const replicas = topic?.assignments?.[0]?.brokerIds.length ?? topic?.replicationFactor;
+      if (!(replicas > 1) || sent.body.validateOnly || refusals++ >= times) return;
       isFenced = true;
-      return { topics: [{ name: sent.body.topics[0].name, errorCode: INVALID_REPLICATION_FACTOR }] };
+      return { topics: [{ name: topic.name, errorCode: INVALID_REPLICATION_FACTOR }] };
     },
     response: (body) => {
       if (!isFenced || !body.brokers) return body;
@@ -230,6 +230,20 @@ test.each([
       return { ...body, brokers: body.brokers.slice(0, listed) };
     },
   };
-  const result = await runCase('guarantees/killed-leader', await openEqualNodes(seed), [fenced]);
-  expect(result).toMatchObject({ verdict, attempt });
-});
+}
+
+// The second case chooses its brokers, and then repeats a refused creation without that choice.
+test.each([
+  ['guarantees/killed-leader', 1, 2, 'pass', 2],
+  ['guarantees/killed-leader', 1, 3, 'pass', 1],
+  ['guarantees/killed-leader', Infinity, 3, 'untestable', 1],
+  ['replication/empty-epoch', 2, 1, 'pass', 2],
+  ['replication/empty-epoch', 2, 3, 'pass', 1],
+  ['replication/empty-epoch', Infinity, 3, 'untestable', 1],
+])(
+  '%s, whose replicas are refused %d times while Metadata lists %i brokers: %s',
+  async (caseId, times, listed, verdict, attempt) => {
+    const result = await runCase(caseId, await openEqualNodes(seed), [refusedReplicas(times, listed)]);
+    expect(result).toMatchObject({ verdict, attempt });
+  },
+);

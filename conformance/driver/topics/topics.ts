@@ -171,7 +171,9 @@ async function createByRequest(
     assignments: [],
   };
   const brokers = options.replicas ?? (others.length > 0 ? first : undefined);
-  let usesAssignment = brokers !== undefined && !session.learnt?.ignoresAssignments;
+  const mayAssign = brokers !== undefined && !session.learnt?.ignoresAssignments;
+  let usesAssignment = mayAssign;
+  let refusalsOfReplicas = 0;
 
   for (let attempt = 0; ; attempt++) {
     const where = usesAssignment ? assignedTo(brokers!, partitions) : anywhere;
@@ -212,7 +214,14 @@ async function createByRequest(
       continue;
     }
 
-    if (named === 'INVALID_REPLICATION_FACTOR') await requireRunningBrokers(session, connection, refusal);
+    if (named === 'INVALID_REPLICATION_FACTOR') {
+      await requireRunningBrokers(session, connection, refusal);
+      // A fenced broker may have returned before Metadata was read, so only a second refusal counts.
+      if (++refusalsOfReplicas === 1) {
+        usesAssignment = mayAssign;
+        continue;
+      }
+    }
     if (options.replicas && (named === 'INVALID_REPLICATION_FACTOR' || named === 'INVALID_REQUEST'))
       untestable(
         'declined',

@@ -207,8 +207,11 @@ async function createUnlessListed(brokers: Brokers, topic: NewTopic): Promise<nu
   });
 }
 
-/** Returns the error code, and 0 if an earlier attempt has created the topic. */
-export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise<number> {
+/**
+ * Creates the topic, if necessary without optional settings, and returns the error code. It ends the case as
+ * inconclusive if the replicas are refused while a broker is fenced.
+ */
+async function createWithAcceptedSettings(brokers: Brokers, topic: NewTopic): Promise<number> {
   let errorCode: number = errorCodes.INVALID_CONFIG;
   for (const optional of settingsToTry({ optionalConfigs: topic.optionalConfigs ?? {} })) {
     const asked = { ...topic, configs: { ...optional, ...topic.configs } };
@@ -218,6 +221,15 @@ export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise
   }
   if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR && (await hasFencedBroker(brokers)))
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
+  return errorCode;
+}
+
+/** Returns the error code, and 0 if an earlier attempt has created the topic. */
+export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise<number> {
+  let errorCode = await createWithAcceptedSettings(brokers, topic);
+  // A fenced broker may have returned before Metadata was read, so only a second refusal counts.
+  if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR)
+    errorCode = await createWithAcceptedSettings(brokers, topic);
   if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR)
     untestable(
       'declined',
